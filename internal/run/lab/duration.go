@@ -205,6 +205,7 @@ func (t Trial) withPlainDuration() Trial {
 		s.Duration = min(s.Duration, schema.Default[scenario.Settings]().Duration)
 	}
 	affordable := max(s.Duration, min(t.timeFor(moderate), longest).Round(step))
+	// A steady load has shown its percentiles after enough operations, and the user has not asked for more.
 	if (wasSchedule || !t.states("duration")) && !t.varies() {
 		s.Duration = min(s.Duration, max(shortest, t.bufferTime(), t.expiryTime(), t.timeFor(enough).Round(step)))
 		if !t.states("warmup") {

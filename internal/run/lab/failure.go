@@ -105,7 +105,7 @@ func (t Trial) AtLightLoad() Trial {
 	}
 	t = t.as(result.LightFailureRun)
 	s.Duration = beforeFailure + t.RecoveryLimit() + afterLimit
-	if t.isTimed() {
+	if t.isTimed() { // The scenario's own events must still fit.
 		s.Duration = max(s.Duration, written.Duration)
 	}
 	return t.Scaled(load / t.factor).WithoutLimits(func(l threshold.Threshold) bool {

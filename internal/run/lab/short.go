@@ -52,7 +52,7 @@ func (t *Trial) shortDuration() time.Duration {
 	)
 	s := &t.forecast
 	fallsBehind := t.anyWorkload(func(w *scenario.Workload) bool { return ConsumerLoad(s, w) > Saturated })
-	if t.isTimed() || fallsBehind {
+	if t.isTimed() || fallsBehind { // A backlog takes time to grow.
 		return s.Duration
 	}
 	d := max(t.bufferTime(), t.timeFor(max(fewest, float64(perPrimary*s.Cluster.Primaries))))

@@ -104,8 +104,8 @@ func (a *advisor) without(parts []result.Ref) (found *result.Culprit, err error)
 		}
 		now := &r.Strategies[0]
 		before, after := a.symptom(was), a.symptom(now)
-		mayRemain := 0.2 // Its size varies between seeds, so only a large change is evidence.
-		if !needsAdvice(now) {
+		mayRemain := 0.2       // Its size varies between seeds, so only a large change is evidence.
+		if !needsAdvice(now) { // A problem that is only just beyond its limit cannot shrink to a fifth.
 			mayRemain = 0.8
 		}
 		// One run can lose a thousand times as many writes as the next, so fewer of them prove nothing.

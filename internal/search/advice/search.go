@@ -101,6 +101,7 @@ func (s *search) nextBase() *Candidate {
 // additionsTo returns base with each further mitigation that is worth trying.
 func (s *search) additionsTo(base *Candidate) (all []*Candidate) {
 	for _, p := range base.proposals(s.original.isSized) {
+		// The first setting is the point of a mitigation. Two that overwrite it for each other are alternatives.
 		undoes := slices.ContainsFunc(base.Proposals, func(old Proposal) bool {
 			return p.Settings.Touches(old.Settings[0].Path) || old.Settings.Touches(p.Settings[0].Path)
 		})
@@ -162,6 +163,8 @@ func (s *search) try(all ...*Candidate) error {
 	}
 	var stronger []*Candidate
 	for _, c := range all {
+		// A mitigation that is aimed at the cause gets a larger amount even without any progress, because a node stays
+		// overloaded until the amount is enough.
 		isEnough := c.isSolution() || ranking.GradeOf(c.Result) == ranking.MeetsWithLess
 		isWorthwhile := c.isPromising() || !c.isGeneric() && s.couldLead(c)
 		if next := c.stronger(); next != nil && !isEnough && isWorthwhile {
@@ -206,7 +209,7 @@ func (s *search) achievesMore(c, lesser *Candidate) bool {
 	if lesser.Result.Refuted {
 		return c.Result.Improves
 	}
-	if lesser.isSolution() {
+	if lesser.isSolution() { // Beyond the SLO, only a saving justifies a further change.
 		return c.isSolution() && c.Result.Cost.Machines < lesser.Result.Cost.Machines
 	}
 	return c.isSolution() || s.baseline.Improves(c.Result, lesser.Result)
@@ -257,6 +260,7 @@ func (s *search) ranked() (listed []*Candidate) {
 			gainsLittle := !c.Result.SLO.IsMet() && 2*c.Result.SLO.Distance > part.Result.SLO.Distance
 			return part != c && part.isPartOf(c) && (gainsLittle || !s.achievesMore(c, part))
 		})
+		// Readers want to see that the obvious fix was tried, and why one that meets the SLO is not recommended.
 		if len(c.Proposals) == 1 || c.Result.Refuted {
 			listed = append(listed, c)
 		} else if c.Result.Improves && !isNeedless && combinations < maxCombinations {

@@ -55,10 +55,9 @@ func disruptedQueues(s *result.Strategy) (n int) {
 // Lose simulates the permanent loss of the given nodes, such as "zone 1", at the highest rate of q's load.
 // Processes are killed, whereas machines and zones go silent.
 //
-// The cluster must recover within the limit on recovery_time, and must meet its SLO again by then. If it does not
-// even recover at a light load, Lose returns that run. Otherwise that run says how soon to look at the SLO, and
-// the whole limit is simulated only if it is not met by then. Lose returns [lab.ErrOverBudget] if a run exceeds the
-// given operations or the budget.
+// The cluster must recover within the limit on recovery_time, and must meet its SLO again by then. Lose first tries
+// the failure at a light load, and returns that run if the cluster does not recover even then. It returns
+// [lab.ErrOverBudget] if a run exceeds the given operations or the budget.
 func (s *Searcher) Lose(ctx context.Context, q Query, nodes string, operations float64) (*result.Check, error) {
 	const slack = 4 * time.Second // for another outcome of the timers, and for the backlog
 	checks, err := s.LoseAtLightLoad(ctx, q, nodes)
@@ -71,7 +70,8 @@ func (s *Searcher) Lose(ctx context.Context, q Query, nodes string, operations f
 	if err != nil {
 		return nil, err
 	}
-	// The light run may have been lucky with its timers, so allow for a slow detection too.
+	// A run at the peak that waits for the whole limit is expensive, so first judge the SLO soon after the time that
+	// the light run needed. That run may have been lucky with its timers, so allow for a slow detection too.
 	recovery := time.Duration(checks[0].Failure.Recovery * float64(time.Second))
 	expected := max(recovery, t.DetectionTime()*3/2).Round(time.Second) + slack
 	for _, wait := range []time.Duration{min(expected, t.RecoveryLimit()), t.RecoveryLimit()} {

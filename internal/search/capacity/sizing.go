@@ -83,7 +83,7 @@ func (s *Searcher) narrow(ctx context.Context, q Query, r Range, spread Spread, 
 			switch {
 			case p.Passed():
 				return other >= value
-			case pressure.CPU > 1 && spread(other) >= spread(value):
+			case pressure.CPU > 1 && spread(other) >= spread(value): // Its busiest shard would be at least as busy.
 				return true
 			}
 			// Fewer shards can be better only if they divide the CPU load better.
@@ -111,7 +111,8 @@ func atLeast(values []int, n int) int {
 func (b *Boundary) nextValue(open []int, expected func(int) float64) int {
 	const hopeless, nearlyBest = 1.06, 1.1
 	last := b.last()
-	if b.Fail != nil && PressureOf(b.Fail.Deciding()).Max() <= 1 { // No resource explains the miss.
+	if b.Fail != nil && PressureOf(b.Fail.Deciding()).Max() <= 1 {
+		// No resource explains the miss, so nothing predicts the answer. Double until one passes, and then bisect.
 		if b.Pass == nil {
 			return atLeast(open, 2*last.Value)
 		}
@@ -170,7 +171,7 @@ func (s *Searcher) Required(ctx context.Context, q Query, r Range) (*result.Stra
 		b, err = s.Size(ctx, q, r)
 	}
 	c := conclude(target, estimate, b, err)
-	for _, share := range []float64{0.75, 1.25, 2} {
+	for _, share := range []float64{0.75, 1.25, 2} { // The chart shows the neighbors of the answer.
 		if err == nil {
 			value := atLeast(r.Values, int(math.Round(share*float64(cmp.Or(b.Pass, b.Fail).Value))))
 			err = s.addToCurve(ctx, c, r.at(q, value), value)

@@ -47,6 +47,7 @@ func (s *Searcher) MaxThroughput(ctx context.Context, q Query) (*result.Strategy
 		if estimate.Pass != nil {
 			search.Load = estimate.Pass.load()
 		}
+		// The estimate is usually close. With a first step just below the precision, two plain runs can then end it.
 		b, err = s.bracketLoad(ctx, search, 1+0.9*(precision-1))
 	}
 	if err == nil && b.Pass != nil {
@@ -85,8 +86,9 @@ func (s *Searcher) bracketLoad(ctx context.Context, q Query, step float64) (b Bo
 		case b.Pass != nil && q.Load == highest, b.Fail != nil && q.Load == minLoad:
 			return b, nil
 		case b.Pass != nil && q.Fidelity == Estimated:
+			// Utilization is nearly linear in load, so jump to where the busiest resource would be full.
 			load = q.Load * min(max(step, 1/busiest), maxStep)
-		case b.Pass != nil:
+		case b.Pass != nil: // A plain search starts near the limit, which may well come before saturation.
 			load = q.Load * step
 		case p.Memory > 1 || deciding.Kind == result.LightFailureRun: // A somewhat lower load is unlikely to help.
 			load = minLoad

@@ -65,7 +65,7 @@ type option struct {
 	parent    *option // the option whose miss it is meant to avoid; may be nil
 	// isApproach marks the first machine of an approach, from whose run the sizes of the others are predicted.
 	isApproach bool
-	isAdmitted bool // it has been counted against maxAttempts
+	isAdmitted bool // it may get plain runs: it has been counted against maxAttempts, or stems from one that has
 	isTooLarge bool // its next run does not fit in the budget
 	dropsWork  bool // its approach leaves out some of today's work, so it is no option
 	isPinned   bool // it is the next smaller of another option, and is neither resized nor remedied

@@ -40,6 +40,8 @@ func (r *reviewer) addMitigations(ctx context.Context, o *option, spread capacit
 	if o != r.options[slices.IndexFunc(r.options, func(o *option) bool { return o.isApproach })] {
 		return nil
 	}
+	// At the size that o has found, it passes, and there would be nothing to mitigate. At the size that an even load
+	// would need, whatever makes the load uneven shows as a miss.
 	p := capacity.PressureOf(o.healthy[0])
 	needed := max(slack*p.CPU/spread(o.shards), max(p.Memory, min(1, p.Network))*float64(o.shards))
 	d := o.design
@@ -83,6 +85,7 @@ func (r *reviewer) findRemedies(o *option, run test) ([][]change, error) {
 	if miss := missed.Miss(); miss != nil {
 		key.metric = miss.Quantity.Metric
 	}
+	// If o already has one of the known remedies and still misses, it needs something else.
 	if known, ok := r.remedies[key]; ok && !slices.ContainsFunc(known, o.hasAny) {
 		return known, nil
 	}
@@ -91,6 +94,7 @@ func (r *reviewer) findRemedies(o *option, run test) ([][]change, error) {
 	isSolved := false
 	simulate := func(candidates []*advice.Candidate) error {
 		for _, c := range candidates {
+			// Cheap runs are worth trying for a better remedy. With costly ones, the first that is safe will do.
 			if isSolved && !isCheap || r.lab.Budget < reserve {
 				break
 			}
@@ -129,7 +133,7 @@ func (r *reviewer) findRemedies(o *option, run test) ([][]change, error) {
 func (r *reviewer) simulateCandidate(o *option, c *advice.Candidate, run test) error {
 	changed, err := r.newOption(o.with(changesOf(c)...))
 	if err == nil && !isSharded(&o.settings.Cluster) && isSharded(&changed.settings.Cluster) {
-		changed.shards = quorum
+		changed.shards = quorum // A single primary could not fail over.
 		err = r.apply(changed)
 	}
 	var check *result.Check

@@ -5,7 +5,14 @@
 // runs and then with plain ones, fails its nodes at a light load, confirms its size, and repeats the worst failure at
 // the peak. Each step can add options, such as other machines or a remedy for what the step has found.
 //
-// Package capacity does the runs, and package reports/reviewdoc writes the document.
+// These words have one meaning here:
+//
+//   - An approach is a strategy with some changes, such as "balance the slots and read from replicas".
+//   - A design is an approach on a machine, with a number of shards and replicas.
+//   - An option is a design with its results so far.
+//   - A remedy is a set of changes from package advice, for an option that has missed.
+//
+// Package capacity does the searches, package lab the runs, and package reports/reviewdoc writes the document.
 package review
 
 import (

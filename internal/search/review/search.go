@@ -37,11 +37,14 @@ func (r *reviewer) findCheapest(ctx context.Context, largestRun float64, isWante
 	attempts := map[bool]int{} // by whether the options have a condition
 	for {
 		open := slices.DeleteFunc(slices.Clone(r.options), func(o *option) bool {
-			isGivenUp := o.isTooLarge && (o.stage < confirmed || o.failures == nil) ||
-				!o.isAdmitted && attempts[o.hasCaveat()] >= maxAttempts
-			return !isWanted(o) || o.hasMissed() || o.dropsWork || isGivenUp
+			// An option that lacks only its failure at the peak can still be the answer, marked as not fully tested.
+			isTooLittleTested := o.isTooLarge && (o.stage < confirmed || o.failures == nil)
+			// Options with a caveat sort last. Their own count keeps the others from using up their attempts.
+			isOutOfAttempts := !o.isAdmitted && attempts[o.hasCaveat()] >= maxAttempts
+			return !isWanted(o) || o.hasMissed() || o.dropsWork || isTooLittleTested || isOutOfAttempts
 		})
-		// Keep half of the budget for finishing an option, if there is one to finish.
+		// Keep half of the budget for finishing an option, if there is one to finish. A tested answer is worth more
+		// than a somewhat cheaper one that is not.
 		isUnconfirmed := func(o *option) bool { return o.stage < confirmed }
 		ready := slices.DeleteFunc(slices.Clone(open), isUnconfirmed)
 		if len(ready) > 0 && r.lab.Budget < r.Operations/2 {
@@ -50,19 +53,24 @@ func (r *reviewer) findCheapest(ctx context.Context, largestRun float64, isWante
 		if len(open) == 0 {
 			return nil, nil
 		}
+		// Until an approach has been sized, its cost is not even a lower bound, so it cannot wait for its turn.
 		o := slices.MinFunc(open, func(a, b *option) int {
 			return cmp.Or(ranking.TrueFirst(a.hasUnknownSize(), b.hasUnknownSize()), r.compare(a, b))
 		})
 		if o.stage == tested || o.isTooLarge {
+			// Further steps almost never make an option cheaper, so none of the others will overtake this one.
 			return o, nil
 		}
 		if o.stage == sized && !o.isAdmitted {
+			// Adding the variants of every approach up front would multiply the short runs, so they are added only
+			// for an approach that is about to get plain ones.
 			if !o.isFixed && !o.ignoresMaxCPU && r.addVariants(o.design, o.settings) {
 				continue // One of them may be cheaper still.
 			}
 			o.isAdmitted = true
 			attempts[o.hasCaveat()]++
 		}
+		// Only the search for the answer has no limit on the size of a run. The alternatives need no smaller neighbor.
 		if isAnswer := math.IsInf(largestRun, 1); isAnswer && o.stage == confirmed {
 			if smaller := r.addSmaller(o); smaller != nil {
 				o = smaller // It either shows why less will not do, or is the better answer.
@@ -146,7 +154,7 @@ func (r *reviewer) size(ctx context.Context, o *option, f capacity.Fidelity, fro
 	b, err := r.searcher.Size(ctx, r.query(o, f), counts)
 	if p := cmp.Or(b.Pass, b.Fail); p != nil {
 		if p.Value != o.shards {
-			o.failures = nil
+			o.failures = nil // They were those of another size.
 		}
 		o.shards, o.healthy = p.Value, p.Checks
 		o.transfer = transferCost(p.Checks[0])
@@ -157,7 +165,7 @@ func (r *reviewer) size(ctx context.Context, o *option, f capacity.Fidelity, fro
 
 // resize sizes o again with plain runs. It adds at most 50%, because other options may then be cheaper.
 func (r *reviewer) resize(ctx context.Context, o *option, f capacity.Fidelity) error {
-	if o.hasMissed() || o.isPinned {
+	if o.hasMissed() || o.isPinned { // It is there to show why this size will not do.
 		return r.size(ctx, o, f, o.shards, o.shards)
 	}
 	return r.size(ctx, o, f, o.shards, max(o.shards, min(mostShards, o.shards*3/2+1)))
@@ -173,7 +181,7 @@ func (r *reviewer) estimate(ctx context.Context, o *option) error {
 		growth = max(growth, capacity.PressureOf(r.unchanged.healthy[0]).Max())
 	}
 	o.maxShards = min(mostShards, max(atLeast, times*o.shards, int(times*growth*float64(r.today.shards))))
-	if o.machine.memory > 0 {
+	if o.machine.memory > 0 { // Size the shards for CPU first, with ample memory, and fit the memory to them afterward.
 		o.machine.memory = pods(r.settings)[0].memory
 	}
 	from := o.shards * 4 / 5 // in case the prediction is too high after all
@@ -205,7 +213,7 @@ func (r *reviewer) estimate(ctx context.Context, o *option) error {
 
 // measure sizes o with plain runs. If it misses, measure adds a larger option and the remedies.
 func (r *reviewer) measure(ctx context.Context, o *option, f capacity.Fidelity) error {
-	before := *o
+	before := *o // Remedies start from the size before the miss, because more shards have not helped.
 	if err := r.resize(ctx, o, f); err != nil || !o.hasMissed() {
 		return err
 	}
@@ -283,6 +291,7 @@ func (r *reviewer) addSuccessor(o *option, d design) {
 
 // failAtLightLoad finds the worst failure of o, and adds remedies if o does not recover from it.
 func (r *reviewer) failAtLightLoad(ctx context.Context, o *option) error {
+	// With too few zones, the miss is expected, and the options with a new layout already remove it.
 	if err := r.loseEach(ctx, o); err != nil || o.failures.Passed() || o.settings.Cluster.Zones < quorum {
 		return err
 	}
@@ -321,8 +330,9 @@ func (r *reviewer) failAtPeak(ctx context.Context, o *option, largestRun float64
 	switch miss := c.Miss(); {
 	case miss == nil:
 	case c.Failure.CPU > busy || c.Network > busy || miss.Quantity.IsLatency() || miss.Quantity.IsUtilization:
+		// It has recovered at a light load, so this looks like a lack of capacity.
 		r.addLarger(o)
-	default:
+	default: // The nodes have room, so more of them would not help. Clients that exhaust their pools are an example.
 		return r.addRemedies(o, lose)
 	}
 	return nil
