@@ -16,22 +16,22 @@ import (
 // An Abridgment leaves part of a valid strategy out of its runs, in ways that a file cannot state. Readers therefore
 // cannot repeat such a run, and it must not confirm a recommendation. The zero value leaves out nothing.
 type Abridgment struct {
-	// Workloads holds the names of workloads to leave out, along with their keys. The others do not change.
-	Workloads []string
-	// Commands holds, by workload, the commands to leave out of its script and its mix, unless none would remain.
-	// The other commands keep their rates.
-	Commands map[string][]wire.Command
-	// ClientLogic leaves out the caches, buffers, workers, paging and replica reads of the clients. They then send
-	// every operation to a primary, once and on a fixed schedule.
-	ClientLogic bool
-	// SLO leaves out the SLO, which may not be measurable without the rest.
-	SLO bool
+	// WithoutWorkloads holds the names of workloads to leave out, along with their keys. The others do not change.
+	WithoutWorkloads []string
+	// WithoutCommands holds, by workload, the commands to leave out of its script and its mix, unless none
+	// would remain. The other commands keep their rates.
+	WithoutCommands map[string][]wire.Command
+	// WithoutClientLogic leaves out the caches, buffers, workers, paging and replica reads of the clients. They
+	// then send every operation to a primary, once and on a fixed schedule.
+	WithoutClientLogic bool
+	// WithoutSLO leaves out the SLO, which may not be measurable without the rest.
+	WithoutSLO bool
 	// KeysAbove, if not 0, samples the keys of every workload that has more.
 	KeysAbove int
 	// AllKeys turns off the sampling that the keys of applications get by default. Real servers need them all.
 	AllKeys bool
-	// Rare leaves out what is too rare for the duration: pauses, snapshots, bursts and commands.
-	Rare bool
+	// WithoutRare leaves out what is too rare for the duration: pauses, snapshots, bursts and commands.
+	WithoutRare bool
 	// SlotLoads, if not nil, takes the place of the pilot run for cluster.balance = "load". See [Cluster.PlaceByLoad].
 	SlotLoads []int64
 
@@ -40,11 +40,14 @@ type Abridgment struct {
 
 // apply abridges s, whose load has been scaled.
 func (a *Abridgment) apply(s *Settings) {
-	s.Workloads = slices.DeleteFunc(s.Workloads, func(w Workload) bool { return slices.Contains(a.Workloads, w.Name) })
+	s.Workloads = slices.DeleteFunc(
+		s.Workloads,
+		func(w Workload) bool { return slices.Contains(a.WithoutWorkloads, w.Name) },
+	)
 	for i := range s.Workloads {
-		s.Workloads[i].leaveOutCommands(a.Commands[s.Workloads[i].Name])
+		s.Workloads[i].leaveOutCommands(a.WithoutCommands[s.Workloads[i].Name])
 	}
-	if a.ClientLogic {
+	if a.WithoutClientLogic {
 		s.leaveOutClientLogic()
 	}
 	if a.SlotLoads != nil {
@@ -53,7 +56,7 @@ func (a *Abridgment) apply(s *Settings) {
 	if a.KeysAbove > 0 {
 		s.SampleAbove(a.KeysAbove)
 	}
-	if a.Rare {
+	if a.WithoutRare {
 		s.Node.Costs.PauseRate, s.Node.Costs.SlowShare = new(0.0), new(0.0) // One pause could fill the run.
 		s.Node.Save, s.Node.RewritePercentage = "", 0
 		for i := range s.Workloads {

@@ -135,3 +135,14 @@ func TestExportRepeatsWhatWasSimulated(t *testing.T) {
 		})
 	}
 }
+
+func TestExportStartsFromSharedSettingsOrAKnownStrategy(t *testing.T) {
+	s := load(t, "a.toml", varied, "node.io_threads=2")
+	text, err := s.Export(result.PlainRun{Name: "new"})
+	if err != nil || load(t, "a.toml", text).Strategies[0].Settings.Node.IOThreads != 2 {
+		t.Errorf("got %v and\n%s", err, text)
+	}
+	if _, err := s.Export(result.PlainRun{Name: "new", Base: "c"}); err == nil {
+		t.Error("an unknown strategy was accepted")
+	}
+}

@@ -16,6 +16,10 @@ func (s *Scenario) Export(runs ...result.PlainRun) (string, error) {
 	tables := s.sharedTables()
 	assertions := patch.Table{Path: "assertions"}
 	for _, run := range runs {
+		base := s.patches[run.Base]
+		if base == nil { // The run may come from a saved shard.
+			return "", fmt.Errorf("%s has no strategy %q", s.File, run.Base)
+		}
 		changes, err := treeOf(PatchSource, run.Set)
 		if err != nil {
 			return "", err
@@ -31,7 +35,7 @@ func (s *Scenario) Export(runs ...result.PlainRun) (string, error) {
 		if run.Expect != result.ExpectPass {
 			own.Settings = patch.Set(expectKey, run.Expect)
 		}
-		own.Settings = append(own.Settings, merge(s.patches[run.Base], changes).leaves()...)
+		own.Settings = append(own.Settings, merge(base, changes).leaves()...)
 		tables = append(tables, own)
 		if run.Thresholds != nil && run.Seeds == 0 { // They are known to hold only for the seeds of the run.
 			assertions.Settings = assertions.Settings.Set(patch.Key(run.Name), run.Thresholds)

@@ -129,7 +129,7 @@ func (in input) load(earlier *shared) (*Scenario, error) {
 		l.checkSuppliedRecordings()
 		l.assertions()
 	}
-	if !in.variant.SLO {
+	if !in.variant.WithoutSLO {
 		l.slo(opts.SLO)
 	}
 	l.selectStrategies(l.selected)
@@ -298,6 +298,7 @@ func (l *loader) strategies() {
 	l.checkEmptyValues(base)
 	l.countKeysOf(base)
 	l.declare(patches.table().keys)
+	l.scenario.patches[""] = l.withOverrides(base.with(newTable()))
 	if l.scenario.input.variant.Name != "" {
 		l.variant(base, patches)
 	} else {

@@ -83,7 +83,7 @@ type Calibration struct {
 func (b *Bench) Calibrate(ctx context.Context, length time.Duration) (*Calibration, error) {
 	// With plain clients, the simulated and the real servers get the same mix of commands.
 	plain := b.strategies[0].variant
-	plain.ClientLogic = true
+	plain.WithoutClientLogic = true
 	loaded, err := b.scenario.Apply(plain)
 	if err != nil {
 		return nil, err

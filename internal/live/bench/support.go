@@ -115,7 +115,7 @@ func (b *Bench) planStrategy(strategy scenario.Strategy, nodes shape) error {
 	a := adapted{variant: scenario.Variant{
 		Base:       strategy.Name,
 		Patch:      resets.Merge(nodes.patch()),
-		Abridgment: scenario.Abridgment{AllKeys: true, SLO: true},
+		Abridgment: scenario.Abridgment{AllKeys: true, WithoutSLO: true},
 	}}
 	dropped, err := b.dropUnsupportedTraffic(&a, strategy.Changes)
 	if err != nil {
@@ -263,9 +263,9 @@ func (b *Bench) dropUnsupportedTraffic(a *adapted, changes patch.Patch) (dropped
 		return nil, err
 	}
 	paths := map[string][]string{} // of the commands, by workload
-	a.variant.Commands = map[string][]wire.Command{}
+	a.variant.WithoutCommands = map[string][]wire.Command{}
 	for _, w := range a.Settings.Workloads {
-		a.variant.Commands[w.Name], paths[w.Name] = loadgen.Unsupported(&w)
+		a.variant.WithoutCommands[w.Name], paths[w.Name] = loadgen.Unsupported(&w)
 	}
 	if err := b.load(a); err != nil { // Only the rest of a workload can show whether it is possible at all.
 		return nil, err
@@ -278,7 +278,7 @@ func (b *Bench) dropUnsupportedTraffic(a *adapted, changes patch.Patch) (dropped
 			if errors.Is(err, loadgen.ErrCrossSlot) || changes.Touches(table) {
 				return nil, last
 			}
-			a.variant.Workloads = append(a.variant.Workloads, w.Name)
+			a.variant.WithoutWorkloads = append(a.variant.WithoutWorkloads, w.Name)
 			dropped = append(dropped, result.BenchOmission{Name: string(table), Reason: err.Error()})
 			continue
 		}
@@ -286,7 +286,7 @@ func (b *Bench) dropUnsupportedTraffic(a *adapted, changes patch.Patch) (dropped
 			dropped = append(dropped, result.BenchOmission{Name: string(table) + "." + path})
 		}
 	}
-	if len(a.variant.Workloads) == len(a.Settings.Workloads) {
+	if len(a.variant.WithoutWorkloads) == len(a.Settings.Workloads) {
 		return nil, last
 	}
 	return dropped, b.load(a)

@@ -39,7 +39,7 @@ func (l *Lab) Shortened(t Trial) (Trial, error) {
 		}
 	}
 	t.forecast.Duration, t.forecast.Warmup = d, min(t.forecast.Warmup, d/5)
-	t.variant.Rare = true
+	t.variant.WithoutRare = true
 	return t, nil
 }
 

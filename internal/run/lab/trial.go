@@ -93,7 +93,7 @@ func (t Trial) With(p patch.Patch) Trial {
 
 // WithoutWorkload returns t without the named workload and its keys; see [scenario.Abridgment].
 func (t Trial) WithoutWorkload(name string) Trial {
-	t.variant.Workloads = append(slices.Clip(t.variant.Workloads), name)
+	t.variant.WithoutWorkloads = append(slices.Clip(t.variant.WithoutWorkloads), name)
 	return t
 }
 
@@ -176,7 +176,7 @@ func (t *Trial) load() (*scenario.Scenario, error) {
 		return &s, nil
 	}
 	v := t.variant
-	v.Name, v.Patch, v.SLO = t.name(), t.changes(), true
+	v.Name, v.Patch, v.WithoutSLO = t.name(), t.changes(), true
 	s, err := t.base.Apply(v)
 	if err != nil {
 		return nil, err
