@@ -47,6 +47,10 @@ func UnlessTooLarge(err error) error {
 	return err
 }
 
+// CannotRun reports whether err says that a trial is too large or invalid. A valid scenario can have an invalid
+// variation, as when a longer run would repeat an event more often than the loader allows.
+func CannotRun(err error) bool { return IsTooLarge(err) || errors.As(err, new(scenario.Errors)) }
+
 // A Simulator runs a scenario, with the same contract as [experiment.Run].
 type Simulator func(context.Context, *scenario.Scenario, experiment.Options) (*result.Result, error)
 
@@ -120,6 +124,7 @@ type job struct {
 	key        trialKey
 	scenario   *scenario.Scenario
 	operations float64
+	isProbe    bool
 
 	done, total int // runs
 	result      *result.Result
@@ -166,7 +171,7 @@ func (l *Lab) RunOne(ctx context.Context, t Trial) (*result.Result, error) {
 func (l *Lab) plan(trials []Trial) (jobs []*job, err error) {
 	operations, runs := 0.0, 0
 	for _, t := range trials {
-		j := &job{key: t.key()}
+		j := &job{key: t.key(), isProbe: t.kind == result.LightFailureRun}
 		if l.finished[j.key] != nil || slices.ContainsFunc(jobs, func(other *job) bool { return other.key == j.key }) {
 			continue
 		}
@@ -217,6 +222,9 @@ func (l *Lab) simulate(ctx context.Context, jobs []*job) error {
 	})
 	return inParallel(ctx, len(jobs), atOnce, func(ctx context.Context, i int) error {
 		j, own := longestFirst[i], options
+		if j.isProbe { // No page shows it, and its recording would stay in memory.
+			own.Playback = nil
+		}
 		own.Progress = func(done, total int) { report(j, done, total) }
 		j.result, j.err = l.options.Simulate(ctx, j.scenario, own)
 		return UnlessTooLarge(j.err)

@@ -158,7 +158,7 @@ func (t *Trial) changes() patch.Patch {
 	var run patch.Patch
 	if t.factor != 1 {
 		const digits = 10 // hides the rounding errors of a product such as 2.5 × 1.05
-		run = run.Set("load", text.Round(t.factor*s.Load, digits))
+		run = run.Set("load", patch.Number(text.Round(t.factor*s.Load, digits)))
 	}
 	if s.Warmup != written.Warmup || s.Duration != written.Duration {
 		run = run.Set("warmup", s.Warmup).Set("duration", s.Duration)

@@ -297,3 +297,12 @@ workload.s = { kind = "keys", keys = "s:%d", count = 1000, rate = "300/s", mix =
 event.z = { at = "3s", do = "crash-host", node = "zone 0" }
 `))
 }
+
+// Three times the duration would repeat the event more often than a scenario may.
+func TestRetestThatCannotRunIsACaveat(t *testing.T) {
+	a := adviceCase{}.check(t, reading(hotCounter+
+		`event.tick = { at = "1ms", every = "50us", do = "stall", node = "primary 0", block_time = "1us" }`))
+	if s := a.Result.Strategy("sharded-counter"); s == nil || !slices.Contains(s.Caveats, "too large to retest") {
+		t.Errorf("got %s", summary(a))
+	}
+}

@@ -99,8 +99,10 @@ func (a *advisor) without(parts []result.Ref) (found *result.Culprit, err error)
 	}
 	for _, t := range []lab.Trial{reduced, withFreshSeeds(reduced, min(8, 1+2*len(a.original.Settings.Events)))} {
 		r, err := a.run(t)
-		if err != nil {
-			return nil, lab.UnlessTooLarge(err)
+		if lab.CannotRun(err) {
+			return nil, nil
+		} else if err != nil {
+			return nil, err
 		}
 		now := &r.Strategies[0]
 		before, after := a.symptom(was), a.symptom(now)

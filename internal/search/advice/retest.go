@@ -35,7 +35,7 @@ func (a *advisor) retest(c *Candidate) error {
 	c.retest = new(result.Retest)
 	for _, test := range []func(*Candidate) (string, error){a.compareRecoveries, a.rerun} {
 		failure, err := test(c)
-		if lab.IsTooLarge(err) {
+		if lab.CannotRun(err) {
 			c.Result.Caveats = union(c.Result.Caveats, "too large to retest")
 		} else if err != nil {
 			return err

@@ -3,7 +3,6 @@ package review
 import (
 	"cmp"
 	"context"
-	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -41,7 +40,7 @@ func (r *reviewer) varyAssumptions(ctx context.Context) error {
 			check, err := r.searcher.CheckNormal(ctx, q)
 			if err == nil {
 				a.Check = result.Checks{check}.Named("worse " + strings.ToLower(a.Name))[0]
-			} else if !lab.IsTooLarge(err) && !errors.As(err, new(scenario.Errors)) {
+			} else if !lab.CannotRun(err) {
 				return err
 			}
 		}
@@ -74,7 +73,7 @@ func (r *reviewer) ownStrategy(name string) assumption {
 	s, _ := r.load(name, nil) // It was loaded when it became an option.
 	var settings []string
 	for _, c := range s.Strategies[0].Changes {
-		settings = append(settings, fmt.Sprint(c.Path, " = ", c.Value))
+		settings = append(settings, c.Line())
 	}
 	return assumption{Assumption: result.Assumption{
 		Name: "Strategy " + name, Value: strings.Join(settings, "; "), Basis: result.Stated, Source: "in the scenario",
@@ -284,10 +283,8 @@ func (o *option) traffic() (all []assumption) {
 			break
 		}
 		a := o.stated(setting.name, setting.fallback, paths...)
-		if _, err := o.scenario.Apply(
-			scenario.Variant{Base: o.strategy, Patch: slices.Concat(o.overrides, set)},
-		); set != nil &&
-			err == nil {
+		_, err := o.scenario.Apply(scenario.Variant{Base: o.strategy, Patch: slices.Concat(o.overrides, set)})
+		if set != nil && err == nil {
 			// the extreme may not suit the type of the keys
 			a.Worse, a.set = setting.extreme, set
 			if len(varied) < len(keyed) {

@@ -2,7 +2,6 @@ package review
 
 import (
 	"context"
-	"errors"
 	"math"
 	"slices"
 	"strings"
@@ -140,10 +139,10 @@ func (r *reviewer) simulateCandidate(o *option, c *advice.Candidate, run test) e
 	if err == nil {
 		check, err = run(changed)
 	}
-	if errors.As(err, new(scenario.Errors)) {
+	if lab.CannotRun(err) {
 		return nil
 	} else if err != nil {
-		return lab.UnlessTooLarge(err)
+		return err
 	}
 	c.Settings = new(changed.settings.AtPeak().ScaleLoad(check.Load))
 	c.Result = new(*check.Strategy)

@@ -3,7 +3,6 @@ package review
 import (
 	"cmp"
 	"context"
-	"errors"
 	"math"
 	"slices"
 	"time"
@@ -130,7 +129,7 @@ func (r *reviewer) advance(ctx context.Context, o *option, largestRun float64) (
 		err = r.failAtPeak(ctx, o, largestRun)
 	}
 	// The scenario can rule out a size, as when it would exceed the simulator's limits.
-	o.isTooLarge = lab.IsTooLarge(err) || errors.As(err, new(scenario.Errors))
+	o.isTooLarge = lab.CannotRun(err)
 	if o.isTooLarge {
 		return nil
 	} else if err == nil {
