@@ -8,8 +8,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/BurntSushi/toml"
-
 	"hotslot/internal/quote"
 )
 
@@ -52,8 +50,7 @@ func (p Path) Keys() []string {
 
 // decodeKey returns the parts of a dotted TOML key, or nil if text is not one.
 func decodeKey(text string) []string {
-	var document map[string]any
-	meta, err := toml.Decode(text+" = 0", &document)
+	meta, err := decode(text + " = 0")
 	if err != nil || len(meta.Keys()) != 1 {
 		return nil
 	}

@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"reflect"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -73,6 +74,21 @@ func TestParseRejects(t *testing.T) {
 	for _, text := range []string{"a", "a=", `a=""`, "a b=1", "=1", "a=1\nb=2", "a=\xff"} {
 		if c, err := patch.Parse(text); err == nil {
 			t.Errorf("%q became %v", text, c)
+		}
+	}
+}
+
+// The TOML library needs minutes and gigabytes for these, and a pull request can put them in a scenario.
+func TestParseRejectsDeepNesting(t *testing.T) {
+	const depth = 20_000
+	for _, text := range []string{
+		"a=" + strings.Repeat("{a=", depth) + "1" + strings.Repeat("}", depth),
+		strings.Repeat("a.", depth) + "a=1",
+		"a=[" + strings.Repeat("1,", 3*depth) + strings.Repeat("{a=", depth) + "1" + strings.Repeat("}", depth) + "]",
+		"a={" + strings.Repeat("a.", depth) + "a=1}",
+	} {
+		if err := new(patch.Change).UnmarshalText([]byte(text)); err == nil || len(err.Error()) > 200 {
+			t.Errorf("%.20s: got %.200v", text, err)
 		}
 	}
 }

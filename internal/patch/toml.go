@@ -1,6 +1,7 @@
 package patch
 
 import (
+	"errors"
 	"fmt"
 	"math"
 	"strings"
@@ -9,6 +10,7 @@ import (
 	"github.com/BurntSushi/toml"
 
 	"hotslot/internal/quote"
+	"hotslot/internal/tomlindex"
 )
 
 // Literal returns a [Change.Value] as TOML on one line.
@@ -168,9 +170,11 @@ func Parse(text string) (Change, error) {
 	}
 	keys := decodeKey(path)
 	if keys == nil || !utf8.ValidString(value) {
-		return Change{}, fmt.Errorf("%q is not a valid setting path. For example: cluster.primaries", path)
+		return Change{}, fmt.Errorf("%.100q is not a valid setting path. For example: cluster.primaries", path)
 	}
-	if !isLiteral(value) {
+	if _, err := decode("v = " + value); errors.Is(err, errTooComplex) {
+		return Change{}, err
+	} else if err != nil {
 		return Change{Path: Key(keys...), Value: value}, nil
 	}
 	return Change{Path: Key(keys...), Value: Raw{value}}, nil
@@ -178,9 +182,19 @@ func Parse(text string) (Change, error) {
 
 // isLiteral reports whether text is a TOML value.
 func isLiteral(text string) bool {
-	var document map[string]any
-	_, err := toml.Decode("v = "+text, &document)
+	_, err := decode("v = " + text)
 	return err == nil
+}
+
+var errTooComplex = errors.New("the value is too large, or is nested too deeply")
+
+// decode parses an untrusted TOML document.
+func decode(text string) (toml.MetaData, error) {
+	if index := tomlindex.Of(text); index.TooDeep || index.TooLarge {
+		return toml.MetaData{}, errTooComplex
+	}
+	var document map[string]any
+	return toml.Decode(text, &document)
 }
 
 // String returns c in the syntax that [Parse] reads.

@@ -146,3 +146,16 @@ func TestExportStartsFromSharedSettingsOrAKnownStrategy(t *testing.T) {
 		t.Error("an unknown strategy was accepted")
 	}
 }
+
+// Settings that supersede others make the order of the layers matter.
+func TestApplyMergesAsRunDoes(t *testing.T) {
+	s := load(t, "a.toml", `
+workload.w = { kind = "keys", keys = "k:%d", rate = "1k/s", steps = [{ at = "1s", rate = "20k/s" }] }
+client.cache = { entries = 10, ttl = "5s" }
+strategy.a = { workload.w.workers = 2, client.cache = "" }`, "workload.w.rate=500/s", "client.cache.entries=20")
+	got, want := apply(t, s, scenario.Variant{Base: "a"}), &s.Strategies[0].Settings
+	if experiment.Hash(got) != experiment.Hash(want) || got.Workloads[0].Steps != nil {
+		t.Errorf("got the steps %v and the cache %+v", got.Workloads[0].Steps, got.Client.Cache)
+	}
+	checkExport(t, "a.toml", s)
+}

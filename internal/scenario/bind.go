@@ -12,6 +12,7 @@ import (
 	"hotslot/internal/patch"
 	"hotslot/internal/scenario/catalog"
 	"hotslot/internal/scenario/schema"
+	"hotslot/internal/tomlindex"
 	"hotslot/sim"
 	"hotslot/sim/cache"
 	"hotslot/sim/client"
@@ -277,12 +278,12 @@ func nearestSetting(table, key string, settings []schema.Setting) string {
 	}
 	for _, s := range settings {
 		if own := (Setting{Path: s.Key, Synonyms: s.Words("also"), Description: s.Tag("about")}); own.Matches(key) {
-			found = []string{joinPath(table, s.Key)}
+			found = []string{tomlindex.Join(table, s.Key)}
 		}
 		known = append(known, s.Key)
 	}
 	if near := cmp.Or(schema.Nearest(key, known), schema.Containing(key, known)); found == nil && near != "" {
-		found = []string{joinPath(table, near)}
+		found = []string{tomlindex.Join(table, near)}
 	}
 	if found == nil {
 		return ". Run 'simulate list settings --all' to see them all"

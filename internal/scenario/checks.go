@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"hotslot/internal/tomlindex"
 	"hotslot/sim"
 	"hotslot/sim/cache"
 	"hotslot/sim/client"
@@ -89,12 +90,12 @@ func (b *binder) checkVersion(tree *value, s *Settings) {
 		}
 	}
 	for _, w := range s.Workloads {
-		since("redis-6.0", joinPath("workload", w.Name)+".cache.invalidate", "tracking", "broadcast")
+		since("redis-6.0", tomlindex.Join("workload", w.Name)+".cache.invalidate", "tracking", "broadcast")
 	}
 	since("redis-4.0", "node.maxmemory_policy", "allkeys-lfu", "volatile-lfu")
 	for _, name := range tree.find("event").table().keys {
-		since("redis-4.0", joinPath(joinPath("event", name), "policy"), "allkeys-lfu", "volatile-lfu")
-		since("redis-4.0", joinPath(joinPath("event", name), "async"), true)
+		since("redis-4.0", tomlindex.Join(tomlindex.Join("event", name), "policy"), "allkeys-lfu", "volatile-lfu")
+		since("redis-4.0", tomlindex.Join(tomlindex.Join("event", name), "async"), true)
 	}
 	since("redis-4.0", "node.lazyfree_lazy_eviction", true)
 	since("redis-4.0", "node.replica_lazy_flush", true)
@@ -152,7 +153,7 @@ func (b *binder) checkClient(t *value, c *client.Config, s *Settings) {
 	b.failIf(!isSlotMap(c.InitialSlotMap), t.at("initial_slot_map"),
 		`unknown value %q. Available: "current", "shifted", "primaries:N" with N from 1 to 1000`, c.InitialSlotMap)
 	for i, zone := range c.Zones {
-		b.failIf(zone < 0 || zone >= zones, t.at(elementPath("zones", i)),
+		b.failIf(zone < 0 || zone >= zones, t.at(tomlindex.Element("zones", i)),
 			"%d is out of range (0 to %d). Change it or raise cluster.zones", zone, zones-1)
 	}
 

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"hotslot/internal/scenario/schema"
+	"hotslot/internal/tomlindex"
 	"hotslot/sim/client"
 	"hotslot/sim/keyspace"
 	"hotslot/sim/wire"
@@ -66,12 +67,12 @@ func (w *Workload) commandUses() (uses []commandUse) {
 		if w.Kind.Accepts("command") {
 			addNamed("command", share.Command)
 		} else {
-			addNamed(joinPath("mix", share.Command), share.Command)
+			addNamed(tomlindex.Join("mix", share.Command), share.Command)
 		}
 	}
 	for i, text := range w.Script {
 		name, _, _ := strings.Cut(strings.TrimSpace(text), " ")
-		addNamed(elementPath("script", i), name)
+		addNamed(tomlindex.Element("script", i), name)
 	}
 	if p := w.ConsumerProtocol(); p != nil && w.Kind.Accepts("protocol") {
 		for _, c := range p.Commands() {
@@ -193,7 +194,7 @@ func (b *binder) checkScript(t *value, w *Workload) {
 		"no command runs it. Use evalsha, eval or fcall for a script, or exec for a transaction")
 	readOnly := slices.IndexFunc(sent, func(c wire.Command) bool { return isScripted(c) && !c.Writes() })
 	for i, text := range w.Script {
-		v := t.at(elementPath("script", i))
+		v := t.at(tomlindex.Element("script", i))
 		name, _, _ := strings.Cut(strings.TrimSpace(text), " ")
 		b.checkCommand(v, name, w.Custom, wire.Command.RoutedBySlot)
 		call, err := w.ParseCall(text)

@@ -16,11 +16,7 @@ func (s *Scenario) Export(runs ...result.PlainRun) (string, error) {
 	tables := s.sharedTables()
 	assertions := patch.Table{Path: "assertions"}
 	for _, run := range runs {
-		base := s.patches[run.Base]
-		if base == nil { // The run may come from a saved shard.
-			return "", fmt.Errorf("%s has no strategy %q", s.File, run.Base)
-		}
-		changes, err := treeOf(PatchSource, run.Set)
+		settings, err := s.strategyOf(run)
 		if err != nil {
 			return "", err
 		}
@@ -35,7 +31,7 @@ func (s *Scenario) Export(runs ...result.PlainRun) (string, error) {
 		if run.Expect != result.ExpectPass {
 			own.Settings = patch.Set(expectKey, run.Expect)
 		}
-		own.Settings = append(own.Settings, merge(base, changes).leaves()...)
+		own.Settings = append(own.Settings, settings...)
 		tables = append(tables, own)
 		if run.Thresholds != nil && run.Seeds == 0 { // They are known to hold only for the seeds of the run.
 			assertions.Settings = assertions.Settings.Set(patch.Key(run.Name), run.Thresholds)
@@ -46,6 +42,31 @@ func (s *Scenario) Export(runs ...result.PlainRun) (string, error) {
 	_, err := Parse(s.input.path, []byte(text),
 		Options{AllowExternalFiles: o.AllowExternalFiles, FS: o.FS, Recordings: o.Recordings})
 	return text, err
+}
+
+// strategyOf returns the settings of the strategy that repeats a run.
+func (s *Scenario) strategyOf(run result.PlainRun) (patch.Patch, error) {
+	changes, err := treeOf(PatchSource, run.Set)
+	if err != nil {
+		return nil, err
+	}
+	own := s.tables.get(run.Base)
+	if run.Base == "" {
+		own = s.tables.with(newTable())
+	} else if own == nil { // The run may come from a saved shard.
+		return nil, fmt.Errorf("%s has no strategy %q", s.File, run.Base)
+	}
+	base, own := s.trees[""].filter(isSetting), own.filter(isSetting)
+	table := merge(s.withOverrides(own), changes)
+	// One table has to stand for three layers. If the strategy replaces a rate with workers, and a later layer replaces
+	// those with a rate, nothing in that table removes the steps that belonged to the first rate.
+	simulated, settings := merge(s.withOverrides(merge(base, own)), changes), table.leaves()
+	for _, c := range merge(base, table).leaves() {
+		if simulated.descend(c.Path.Keys()) == nil {
+			settings = settings.Set(c.Path, patch.Default)
+		}
+	}
+	return settings, nil
 }
 
 // sharedTables returns the sections of a file with the top-level settings of s, including those from its options.

@@ -10,6 +10,7 @@ import (
 
 	"hotslot/internal/quote"
 	"hotslot/internal/scenario/threshold"
+	"hotslot/internal/tomlindex"
 	"hotslot/scenarios"
 )
 
@@ -72,9 +73,9 @@ func FuzzIndexLines(f *testing.F) {
 		f.Add(seed)
 	}
 	f.Fuzz(func(t *testing.T, text string) {
-		index := indexLines(text)
-		for path, offset := range index.offsets {
-			if line := index.line(offset); line < 1 || line > 1+strings.Count(text, "\n") || offset > len(text) {
+		index := tomlindex.Of(text)
+		for path, offset := range index.Offsets {
+			if line := index.Line(offset); line < 1 || line > 1+strings.Count(text, "\n") || offset > len(text) {
 				t.Fatalf("%s is at offset %d, line %d", path, offset, line)
 			}
 		}
@@ -87,8 +88,8 @@ func FuzzIndexLines(f *testing.F) {
 			t.Fatalf("parseValue accepted invalid TOML as %v: %v", root, err)
 		}
 		for key := range tables {
-			if _, ok := index.offsets[joinPath("", key)]; !ok {
-				t.Errorf("key %q is not in the index %v", key, index.offsets)
+			if _, ok := index.Offsets[tomlindex.Join("", key)]; !ok {
+				t.Errorf("key %q is not in the index %v", key, index.Offsets)
 			}
 		}
 	})

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"hotslot/internal/quote"
+	"hotslot/internal/tomlindex"
 	"hotslot/result"
 )
 
@@ -27,7 +28,7 @@ func flatten(path string, v *value) (all []result.Setting) {
 	}
 	for _, key := range v.table().keys {
 		if key != descriptionKey || isTable(v.get(key)) { // A strategy's description affects no run.
-			all = append(all, flatten(joinPath(path, key), v.get(key))...)
+			all = append(all, flatten(tomlindex.Join(path, key), v.get(key))...)
 		}
 	}
 	return all

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"hotslot/internal/patch"
+	"hotslot/internal/tomlindex"
 )
 
 // checkOverrides compares what a strategy sets itself (own) with its final
@@ -18,7 +19,7 @@ import (
 func (l *loader) checkOverrides(strategy string, own, final *value, path string) {
 	if isTable(own) {
 		for _, key := range own.table().keys {
-			l.checkOverrides(strategy, own.get(key), final, joinPath(path, key))
+			l.checkOverrides(strategy, own.get(key), final, tomlindex.Join(path, key))
 		}
 		return
 	}

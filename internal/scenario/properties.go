@@ -8,6 +8,7 @@ import (
 
 	"hotslot/internal/patch"
 	"hotslot/internal/scenario/schema"
+	"hotslot/internal/tomlindex"
 	"hotslot/result"
 	"hotslot/sim"
 )
@@ -56,9 +57,9 @@ func addHardware(h result.Hardware, table reflect.Value, path, name string) {
 		field := table.FieldByIndex(s.Field.Index)
 		switch {
 		case schema.IsTable(field.Type()):
-			addHardware(h, field, joinPath(path, s.Key), s.Key)
+			addHardware(h, field, tomlindex.Join(path, s.Key), s.Key)
 		case result.Means(s.Tag("takes")) == result.TakesHardware && amountOf(field) > 0:
-			h[joinPath(path, s.Key)] = amountOf(field)
+			h[tomlindex.Join(path, s.Key)] = amountOf(field)
 		}
 	}
 }

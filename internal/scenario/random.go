@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"hotslot/internal/scenario/schema"
+	"hotslot/internal/tomlindex"
 	"hotslot/sim"
 )
 
@@ -102,11 +103,11 @@ func (b *binder) randomDurations(tree *value) *randomDurations {
 func (v *value) collectPaths(path string, paths map[*value]string) {
 	paths[v] = path
 	for _, key := range v.table().keys {
-		v.get(key).collectPaths(joinPath(path, key), paths)
+		v.get(key).collectPaths(tomlindex.Join(path, key), paths)
 	}
 	list, _ := v.data.([]*value)
 	for i, element := range list {
-		element.collectPaths(elementPath(path, i), paths)
+		element.collectPaths(tomlindex.Element(path, i), paths)
 	}
 }
 

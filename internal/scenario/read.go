@@ -103,7 +103,7 @@ func (in input) load(earlier *shared) (*Scenario, error) {
 	opts := in.options
 	s := schema.Default[Scenario]()
 	s.File, s.Text, s.input = filepath.Base(in.path), in.text, in
-	s.trees, s.patches = map[string]*value{}, map[string]*value{}
+	s.trees = map[string]*value{}
 	l := loader{binder: binder{shared: in.newShared(earlier)}, scenario: &s, selected: opts.Strategies}
 	s.binding = l.shared
 	s.scaled = opts.Load > 0 && opts.Load != 1
@@ -298,7 +298,7 @@ func (l *loader) strategies() {
 	l.checkEmptyValues(base)
 	l.countKeysOf(base)
 	l.declare(patches.table().keys)
-	l.scenario.patches[""] = l.withOverrides(base.with(newTable()))
+	l.scenario.tables, l.scenario.overrides = patches, l.overrides
 	if l.scenario.input.variant.Name != "" {
 		l.variant(base, patches)
 	} else {
@@ -310,9 +310,6 @@ func (l *loader) strategies() {
 func (l *loader) variant(base, patches *value) {
 	v := &l.scenario.input.variant
 	l.selected = nil
-	for _, name := range patches.table().keys { // Export may start from any of them.
-		l.scenario.patches[name] = l.withOverrides(patches.get(name).filter(isSetting))
-	}
 	own := base.with(newTable())
 	if v.Base != "" {
 		l.failOnError(&value{file: "--strategy"}, schema.CheckChoice("strategy", v.Base, patches.table().keys))
@@ -329,17 +326,16 @@ func (l *loader) variant(base, patches *value) {
 	}
 	own = l.checkPatch(own, base)
 	changes = l.checkPatch(changes, merge(base, own))
-	// As in the file that Export writes, the strategy's table has the overrides, and then the patch.
-	tree := merge(base, merge(l.withOverrides(own), changes))
+	tree := merge(l.scenario.withOverrides(merge(base, own)), changes)
 	l.errs = append(l.errs, l.strategy(declared, base, merge(own, changes), tree)...)
 }
 
 // withOverrides returns v with the settings from the command line.
-func (l *loader) withOverrides(v *value) *value {
-	if l.overrides == nil {
+func (s *Scenario) withOverrides(v *value) *value {
+	if s.overrides == nil {
 		return v
 	}
-	return merge(v, l.overrides)
+	return merge(v, s.overrides)
 }
 
 // eachStrategy builds the strategies of the file. An error in the shared settings is
@@ -354,11 +350,10 @@ func (l *loader) eachStrategy(base, patches *value) {
 		l.failIf(name == threshold.Self, own, "this name is reserved for use in thresholds. Rename the strategy")
 		declared := Strategy{Name: name, Description: l.description(own), Expect: l.expectation(own)}
 		own = l.checkPatch(own, base)
-		tree := l.withOverrides(merge(base, own))
+		tree := l.scenario.withOverrides(merge(base, own))
 		if l.overrides != nil && !l.isSkipped(name) {
 			l.checkOverrides(name, own, tree, "")
 		}
-		l.scenario.patches[name] = l.withOverrides(own)
 		for _, e := range l.strategy(declared, base, own, tree) {
 			if strings.HasPrefix(e.Path, "strategy.") {
 				l.errs = append(l.errs, e)

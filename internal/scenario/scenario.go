@@ -54,7 +54,8 @@ type Scenario struct {
 	// Inputs lists the values that the file and the options set; see [result.Scenario].
 	Inputs     []result.Setting
 	trees      map[string]*value // the settings of each strategy, and under "" the whole file; see Written
-	patches    map[string]*value // what each strategy changes, with the options; under "" only the options
+	tables     *value            // the table of each strategy, with [vary] expanded
+	overrides  *value            // the settings from the command line, or nil
 	binding    *shared           // its caches speed up Apply
 	shared     *value            // the settings of all strategies, without the overrides
 	input      input             // what it was loaded from; see Apply

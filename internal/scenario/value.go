@@ -12,7 +12,7 @@ import (
 
 	"github.com/BurntSushi/toml"
 
-	"hotslot/internal/quote"
+	"hotslot/internal/tomlindex"
 )
 
 // A value is a TOML value with its source position. The position survives merging, so
@@ -164,12 +164,12 @@ func parseValue(file, text string) (*value, error) {
 		return nil, Errors{{File: file, Msg: "not a text file. A scenario must be UTF-8 encoded TOML"}}
 	}
 	text = strings.TrimPrefix(withUnixLineEndings(text), "\ufeff")
-	r := tomlReader{file, indexLines(text)}
-	if r.index.tooLarge {
-		msg := fmt.Sprintf("the file exceeds the limit of %d keys or %d values", maxFileKeys, maxFileValues)
+	r := tomlReader{file, tomlindex.Of(text)}
+	if r.index.TooLarge {
+		msg := fmt.Sprintf("the file exceeds the limit of %d keys or %d values", tomlindex.MaxKeys, tomlindex.MaxValues)
 		return nil, Errors{{File: file, Msg: msg}}
 	}
-	if r.index.tooDeep {
+	if r.index.TooDeep {
 		return nil, Errors{{File: file, Msg: "tables or lists are nested too deeply, or a key is too long"}}
 	}
 	var raw map[string]any
@@ -202,16 +202,16 @@ func looksLikeJSONOrYAML(text string, line int) bool {
 // A tomlReader converts the TOML library's output to values with line numbers.
 type tomlReader struct {
 	file  string
-	index *lineIndex
+	index *tomlindex.Index
 }
 
 // value converts the raw value at path. If the path is not in the index, the value's
 // position falls back to offset, which is that of the enclosing table or list.
 func (r *tomlReader) value(path string, offset int, raw any) *value {
-	if own, ok := r.index.offsets[path]; ok {
+	if own, ok := r.index.Offsets[path]; ok {
 		offset = own
 	}
-	v := &value{file: r.file, line: r.index.line(offset), path: path, data: raw}
+	v := &value{file: r.file, line: r.index.Line(offset), path: path, data: raw}
 	switch raw := raw.(type) {
 	case map[string]any:
 		v.data = r.table(path, offset, raw)
@@ -227,11 +227,11 @@ func (r *tomlReader) value(path string, offset int, raw any) *value {
 func (r *tomlReader) table(path string, offset int, raw map[string]any) *table {
 	keys := slices.Sorted(maps.Keys(raw))
 	slices.SortStableFunc(keys, func(a, b string) int {
-		return cmp.Compare(r.index.offsets[joinPath(path, a)], r.index.offsets[joinPath(path, b)])
+		return cmp.Compare(r.index.Offsets[tomlindex.Join(path, a)], r.index.Offsets[tomlindex.Join(path, b)])
 	})
 	t := newTable()
 	for _, key := range keys {
-		t.set(key, expandShorthand(key, r.value(joinPath(path, key), offset, raw[key])))
+		t.set(key, expandShorthand(key, r.value(tomlindex.Join(path, key), offset, raw[key])))
 	}
 	return t
 }
@@ -239,7 +239,7 @@ func (r *tomlReader) table(path string, offset int, raw map[string]any) *table {
 func readList[T any](r *tomlReader, path string, offset int, raw []T) []*value {
 	list := make([]*value, len(raw))
 	for i, element := range raw {
-		list[i] = r.value(elementPath(path, i), offset, element)
+		list[i] = r.value(tomlindex.Element(path, i), offset, element)
 	}
 	return list
 }
@@ -269,20 +269,6 @@ func longForm(key string, v *value) string {
 	}
 	return ""
 }
-
-// joinPath appends a key to a path.
-func joinPath(path, key string) string {
-	if !isName(key) {
-		key = quote.TOMLKey(key)
-	}
-	if path == "" {
-		return key
-	}
-	return path + "." + key
-}
-
-// elementPath returns the path of element i of the list at path.
-func elementPath(path string, i int) string { return fmt.Sprintf("%s[%d]", path, i) }
 
 // isName reports whether s is a valid bare TOML key.
 func isName(s string) bool {

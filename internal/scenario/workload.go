@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"hotslot/internal/scenario/schema"
+	"hotslot/internal/tomlindex"
 	"hotslot/sim"
 	"hotslot/sim/client"
 	"hotslot/sim/fault"
@@ -233,7 +234,7 @@ func (b *binder) checkLoad(t *value, w *Workload) {
 		b.failIf(open && t.has(key), t.at(key), "has no effect without workers. Remove it")
 	}
 	for i, step := range w.Steps {
-		at := t.at(elementPath("steps", i))
+		at := t.at(tomlindex.Element("steps", i))
 		b.require(at, "at", `"5s"`)
 		b.require(at, "rate", `"10k/s"`)
 		b.failIf(i > 0 && at.has("at") && step.At <= w.Steps[i-1].At, at.at("at"),
@@ -361,7 +362,7 @@ func (b *binder) checkMix(t *value, w *Workload) {
 	before := len(b.errs)
 	sum := 0.0
 	for _, share := range w.Mix {
-		v := t.at(joinPath("mix", share.Command))
+		v := t.at(tomlindex.Join("mix", share.Command))
 		b.checkCommand(v, share.Command, w.Custom, wire.Command.RoutedBySlot)
 		b.failIf(!(share.Share >= 0 && share.Share <= 1), v, "%v is out of range (0 to 1)", share.Share)
 		sum += share.Share

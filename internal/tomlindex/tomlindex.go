@@ -1,24 +1,27 @@
-package scenario
+// Package tomlindex scans a TOML document without parsing it. That gives what the TOML library does not: the position
+// of each key, and a warning of documents on which the library would take minutes and gigabytes.
+package tomlindex
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 
 	"github.com/BurntSushi/toml"
+
+	"hotslot/internal/quote"
 )
 
-// A lineIndex records the position of every key and list element in a TOML document,
-// which the TOML library does not expose. Paths have the same form as in errors: keys
-// joined by dots and quoted if necessary, with elements written as name[0].
-type lineIndex struct {
-	offsets  map[string]int // byte offset of each path
+// An Index records the position of every key and list element in a TOML document.
+type Index struct {
+	Offsets  map[string]int // byte offset of each path, as [Join] and [Element] form it
+	TooDeep  bool           // tables or lists are nested too deeply to parse, or a path is too long
+	TooLarge bool           // the document exceeds MaxKeys or MaxValues
 	newlines []int          // byte offset of each newline
-	tooDeep  bool           // nesting exceeds maxNesting, or a path exceeds maxPathBytes
-	tooLarge bool           // the document exceeds maxFileKeys or maxFileValues
 }
 
-// line returns the 1-based line number of a byte offset.
-func (x *lineIndex) line(offset int) int {
+// Line returns the 1-based line number of a byte offset.
+func (x *Index) Line(offset int) int {
 	n, _ := slices.BinarySearch(x.newlines, offset)
 	return n + 1
 }
@@ -39,16 +42,16 @@ const maxPathBytes = 512
 
 // Limits on the size of a document.
 const (
-	maxFileKeys   = 10_000
-	maxFileValues = 50_000 // keys and list elements
+	MaxKeys   = 10_000
+	MaxValues = 50_000 // keys and list elements
 )
 
-// indexLines locates the keys in a TOML document. It does not validate the document
+// Of locates the keys in a TOML document. It does not validate the document
 // and terminates on any input.
-func indexLines(text string) *lineIndex {
+func Of(text string) *Index {
 	s := scanner{text: text, offsets: map[string]int{}, lastIndex: map[string]int{}}
 	s.document()
-	index := &lineIndex{offsets: s.offsets, tooDeep: s.tooDeep, tooLarge: s.tooLarge}
+	index := &Index{Offsets: s.offsets, TooDeep: s.tooDeep, TooLarge: s.tooLarge}
 	for i := range len(text) {
 		if text[i] == '\n' {
 			index.newlines = append(index.newlines, i)
@@ -82,7 +85,7 @@ func (s *scanner) document() {
 				n++
 			}
 			s.lastIndex[table] = n
-			table = elementPath(table, n)
+			table = Element(table, n)
 			s.record(table, start)
 			s.accept("]]")
 		case s.accept("["):
@@ -101,7 +104,7 @@ func (s *scanner) document() {
 func (s *scanner) header(start int) string {
 	path := ""
 	for _, key := range s.key() {
-		path = joinPath(s.resolveArray(path), key)
+		path = Join(s.resolveArray(path), key)
 		s.record(path, start)
 	}
 	return path
@@ -111,7 +114,7 @@ func (s *scanner) header(start int) string {
 // and path itself otherwise.
 func (s *scanner) resolveArray(path string) string {
 	if n, ok := s.lastIndex[path]; ok {
-		return elementPath(path, n)
+		return Element(path, n)
 	}
 	return path
 }
@@ -120,7 +123,7 @@ func (s *scanner) resolveArray(path string) string {
 func (s *scanner) keyValue(path string) {
 	start := s.pos
 	for _, key := range s.key() {
-		path = joinPath(path, key)
+		path = Join(path, key)
 		s.record(path, start)
 	}
 	s.skipSpace(false)
@@ -139,7 +142,7 @@ func (s *scanner) value(path string) {
 		s.abortTooDeep()
 	case s.accept("["):
 		s.elements("]", func(i int) {
-			element := elementPath(path, i)
+			element := Element(path, i)
 			s.record(element, s.pos)
 			s.value(element)
 		})
@@ -279,8 +282,20 @@ func (s *scanner) record(path string, offset int) {
 			s.keys++
 		}
 	}
-	if s.keys > maxFileKeys || len(s.offsets) > maxFileValues {
+	if s.keys > MaxKeys || len(s.offsets) > MaxValues {
 		s.tooLarge = true
 		s.pos = len(s.text)
 	}
 }
+
+// Join appends a key to a path, in quotes if it needs them.
+func Join(path, key string) string {
+	key = quote.TOMLKey(key)
+	if path == "" {
+		return key
+	}
+	return path + "." + key
+}
+
+// Element returns the path of element i of the list at path.
+func Element(path string, i int) string { return fmt.Sprintf("%s[%d]", path, i) }
