@@ -37,9 +37,9 @@ recommend the best change to the application and the best change to the servers.
 Each row is a plain run with the scenario's seeds, duration and SLO.
 
 A recommendation must also pass a longer run. If it configures the clients or the
-servers, it must also pass the test of failures that compare applies. It comes with
-settings to paste into the scenario. A change that is not always safe has a caveat,
-which a workload's purpose can often settle.`,
+servers, it must not break the recovery from the failures that compare tests. It comes
+with settings to paste into the scenario. A change that is not always safe has a
+caveat, which a workload's purpose can often settle.`,
 		Example: `  simulate advise hot-counter
   simulate advise hot-counter --strategy baseline --load 1.5 --slo 'p99 < 2ms'`,
 		Args:              argsBetween(1, 1),
@@ -98,6 +98,9 @@ func (m *Main) advise(ctx context.Context, file string, f *adviseFlags) error {
 	}
 	if errors.Is(err, advice.ErrNoProblem) && idleStrategies(loaded[0], a.Result) != nil {
 		return m.fail(fmt.Errorf("%s: strategy %s: %w", file, a.Result.Strategies[0].Name, capacity.ErrNoOperations))
+	}
+	for _, problem := range a.Invalid {
+		m.warn("%s: a mitigation was skipped because of a bug. Please report it: %s", file, problem)
 	}
 	to.timing = fmt.Sprintf("%s: tried %s in %.1f s\n", text.Key(file),
 		english.Plural(len(a.Mitigations), "mitigation", ""), time.Since(start).Seconds())

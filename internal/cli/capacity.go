@@ -275,7 +275,11 @@ func adviseCommand(c *result.Capacity, file string, o scenario.Options) string {
 		for _, set := range o.Set {
 			args = append(args, "--set", set)
 		}
-		args = append(args, "--set", fmt.Sprintf("%s=%d", c.Vary, cmp.Or(s.Limit.Value, c.To)))
+		args = append(
+			args,
+			"--set",
+			patch.Change{Path: patch.Path(c.Vary), Value: cmp.Or(s.Limit.Value, c.To)}.String(),
+		)
 		args = append(args, "--strategy", s.Name, "--load", fmt.Sprint(c.Load))
 		for _, limit := range o.SLO {
 			args = append(args, "--slo", limit)

@@ -195,7 +195,7 @@ func (b *Bench) checkChanges(strategy *scenario.Strategy, nodes shape) error {
 	want := shapeOf(&s.Cluster)
 	for _, c := range strategy.Changes {
 		keys := c.Path.Keys()
-		setting := string(c.Path) + " = " + patch.Literal(c.Value)
+		setting := c.Line()
 		switch {
 		case nodes.has(c.Path, want):
 		case slices.Contains(shapeSettings, c.Path):

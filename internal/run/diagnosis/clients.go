@@ -325,7 +325,7 @@ func detectStaleReads(p *pass) {
 			percent(result.Share, cost.StaleRate), duration("age", cost.StaleAge)).
 			setting(readFrom != "", readFrom,
 				`with %s "%s", reads go to replicas, which lag behind their primaries`, readFrom, policy).
-			setting(expiring != "", expiring+".invalidate",
+			setting(expiring != "", expiring.Join("invalidate"),
 				"each process keeps cached values until they expire, even if another process changes them "+
 					"(%s.invalidate)", expiring)
 	}

@@ -42,7 +42,9 @@ func (s *Session) Load() (*scenario.Scenario, error) {
 	if err != nil {
 		return nil, err
 	}
-	loaded.Strategies, loaded.Assertions = loaded.Strategies[loaded.Baseline():][:1], nil
+	if loaded, err = loaded.Apply(scenario.Variant{Base: loaded.Strategies[loaded.Baseline()].Name}); err != nil {
+		return nil, err
+	}
 	loaded.Seeds, loaded.AutoSeeds = 1, false
 	if c := &loaded.Strategies[0].Settings.Cluster; !c.HasSlots() || !c.Gossip {
 		return nil, fmt.Errorf("%s: only a Redis Cluster with cluster.gossip = true can be served", s.File)

@@ -49,8 +49,7 @@ func (b *Builder) Load(v Variant) (*scenario.Scenario, error) {
 		}
 		return nil, err
 	}
-	s.Strategies, s.Assertions = s.Strategies[s.Baseline():][:1], nil
-	return s, nil
+	return s.Apply(scenario.Variant{Base: s.Strategies[s.Baseline()].Name})
 }
 
 // A Run is a simulated variant.
