@@ -123,7 +123,9 @@ func TestPasswordsOnRealServers(t *testing.T) {
 
 		// The reply to an unknown command repeats its arguments.
 		server = p.Start(t, "--rename-command", "AUTH", "a", "--rename-command", "HELLO", "h")
-		wantBench(t, wantNoPassword(t, "bench", file, "redis://:hunter2@127.0.0.1:"+server.Port), exitInternal,
-			"unknown command")
+		url = "redis://:hunter2@127.0.0.1:" + server.Port
+		wantBench(t, wantNoPassword(t, "bench", file, url, "--dry-run"), exitPassed) // It needs no password.
+		server.Text("config set requirepass hunter2")
+		wantBench(t, wantNoPassword(t, "bench", file, url, "--dry-run"), exitUsage, "REDISCLI_AUTH")
 	})
 }
