@@ -163,6 +163,10 @@ func (m *Main) capacity(ctx context.Context, file string, f *capacityFlags) erro
 	}
 	q, largest := &f.question, loaded[0]
 	if q.Vary != "" {
+		if loaded[0].Sweeps(q.Vary) { // The names of the strategies would state values that they no longer have.
+			return fmt.Errorf("%s: cannot override %s, because the scenario sweeps it in [vary]. Remove it from [vary]",
+				strings.Join(f.given("vary"), " "), q.Vary)
+		}
 		// Ignore errors here. The search will hit the same error and report it.
 		s, err := readScenario(file, scenario.Options{
 			Strategies:         f.Strategies,

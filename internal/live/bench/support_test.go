@@ -85,12 +85,12 @@ func TestSimulationLeavesOutWhatIsNotSent(t *testing.T) {
 
 func TestScriptKeepsWhatCanBeSent(t *testing.T) {
 	b, err := planOnTwoPrimaries(t, `workload.w = { kind = "keys", keys = "k:%d", rate = "100/s", `+
-		`mix = { get = 0.5, eval = 0.5 }, script = ["incr", "keys"] }`)
+		`mix = { get = 0.5, eval = 0.5 }, script = ["incr", "sunionstore"] }`)
 	if err != nil {
 		t.Fatal(err)
 	}
-	w := b.strategies[0].Settings.Workloads[0]
-	if got := fmt.Sprint(b.Plan.LeftOut, w.Script, w.Rate); got != "[{workload.w.script.keys }] [incr] 100" {
+	w := b.strategies[0].Settings.Workloads[1]
+	if got := fmt.Sprint(b.Plan.LeftOut, w.Script, w.Rate); got != "[{workload.w.script.sunionstore }] [incr] 100" {
 		t.Errorf("the omissions, the script and the rate are %s", got)
 	}
 }
