@@ -1,40 +1,34 @@
 package metric
 
 import (
-	"cmp"
 	"math"
 	"slices"
 )
 
-// A Comparison says how "simulate compare" judges a metric, or why it does not. It has either a Rank or an Excuse.
+// compared lists the metrics that "simulate compare" judges, with the most serious consequence first.
+var compared = []ID{
+	LostWrites, BufferLost, QueueDropped, PubSubLossRate, OutageLongest, MigrationFailed, ErrorsRate, Throughput,
+	StaleRate, P99, Cost, MemoryUtilizationMax, ConsumersUtilization, QueueWaitP99, NodeUtilizationMax,
+	ReplicaUtilizationMax, IOThreadsUtilization, CoresUtilizationMax, CPULimitUtilizationMax, ClientUtilization,
+	ProxyUtilizationMax, NICBaselineLoadMax, ConnectionsMax, ClientPoolWaits, HitRate, CacheHitRate, OriginUtilization,
+	P50, P999, PubSubP99, JobDuration, MigrationDuration, EvictedKeys, StoredKeys, BytesPerOp, ReplicationLagMax,
+	OutputBuffersMax, MemoryCOWMax, CacheBytes, Machines,
+}
+
+// Compared returns the metrics by which results are compared, with the most serious consequence first.
+func Compared() []ID { return slices.Clone(compared) }
+
+// A Comparison says how "simulate compare" judges one of the [Compared] metrics.
 type Comparison struct {
-	// Rank orders the compared metrics, from 1 for the most serious consequence. Metrics of equal
-	// rank keep the order of the table.
-	Rank int
 	Scale
 
 	// Resolution is the smallest difference that matters, in the metric's unit. It keeps a change from one
 	// negligible value to another from counting as a regression.
 	Resolution float64
-
-	Excuse string // why the metric is not compared
 }
 
-// Reasons not to compare a metric.
-var (
-	otherStatistic  = Comparison{Excuse: "another statistic of something that is compared"}
-	partOfCPU       = Comparison{Excuse: "a part or a cause of CPU use, which is compared"}
-	partOfLatency   = Comparison{Excuse: "a part or a cause of latency, waiting or errors, which are compared"}
-	partOfCost      = Comparison{Excuse: "a part of the monthly cost"}
-	partOfDuration  = Comparison{Excuse: "a step of a failover or a migration, whose length is compared"}
-	leftToDiagnosis = Comparison{Excuse: "left to the diagnosis, whose findings are compared"}
-	neutral         = Comparison{Excuse: "neither direction is worse in itself, or only the application can tell"}
-)
-
-// inPoints returns the comparison of a share by percentage points, of which half a point is negligible.
-func inPoints(rank int) Comparison {
-	return Comparison{Rank: rank, Scale: Scale{InPoints: true}, Resolution: 0.005}
-}
+// inPoints compares a share by percentage points, of which half a point is negligible.
+var inPoints = Comparison{Scale: Scale{InPoints: true}, Resolution: 0.005}
 
 // A Scale says how a tolerance applies to a metric. In the zero Scale, it is relative to the earlier value.
 type Scale struct {
@@ -61,12 +55,4 @@ func (s Scale) Allowance(before, tolerance float64) float64 {
 		return float64(tolerance * min(1, max(least, math.Abs(1-before)/last)))
 	}
 	return max(before*max(tolerance, s.MinTolerance), s.MinAllowance)
-}
-
-// Compared returns the metrics by which results are compared, with the most serious consequence first.
-func Compared() []ID {
-	rank := func(id ID) int { return id.Info().Compare.Rank }
-	ids := slices.DeleteFunc(All(), func(id ID) bool { return rank(id) == 0 })
-	slices.SortStableFunc(ids, func(a, b ID) int { return cmp.Compare(rank(a), rank(b)) })
-	return ids
 }

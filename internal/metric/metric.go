@@ -39,7 +39,8 @@ type Info struct {
 	// DependsOnExpiry says that the value changes once the initial keys have expired. An objective on the metric
 	// is then also measured in that state.
 	DependsOnExpiry bool
-	Compare         Comparison
+	// Compare applies if the metric is one of the [Compared] ones.
+	Compare Comparison
 
 	countsSlots bool // needs hash slots although its topic does not
 }
@@ -78,12 +79,20 @@ const (
 var (
 	all  []ID // in the order of the table
 	rows = map[ID]*Info{}
+
+	lastHeading string
 )
 
+// heading sets the Group of the rows that follow it in the table, and returns it.
+func heading(title string) string {
+	lastHeading = title
+	return title
+}
+
 // define adds a row to the table.
-func define(group string, row Info) ID {
+func define(row Info) ID {
 	id := ID{row.Name}
-	row.Group = group
+	row.Group = lastHeading
 	row.Description = cmp.Or(row.Description, row.Label)
 	all = append(all, id)
 	rows[id] = &row

@@ -25,9 +25,6 @@ func TestRowsAreComplete(t *testing.T) {
 			t.Errorf("%s and %s share the Label %q", id, other, m.Label)
 		}
 		byLabel[m.Label] = id
-		if (m.Compare.Rank > 0) == (m.Compare.Excuse != "") {
-			t.Errorf("%s must say in Compare either how it is compared, or why it is not", id)
-		}
 		if (m.Compare.InPoints || m.IsUtilization || m.MayExceedWhole) && m.Unit != Share {
 			t.Errorf("%s has the Unit %q, but is treated as a share", id, m.Unit)
 		}

@@ -2,6 +2,7 @@ package metric_test
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 
@@ -44,7 +45,7 @@ each may get worse by default.
 			selectors = append([]string{"*whole run*"}, selectors...)
 		}
 		fmt.Fprintf(&b, "| %s | %s | %s | %s | %s |\n", name, m.Unit, strings.Join(selectors, ", "), m.Description,
-			tolerance(m))
+			tolerance(id))
 	}
 	b.WriteString(`
 ## Findings
@@ -61,11 +62,12 @@ example ` + "`findings{rule: hot-slot} == 0`" + `.
 	golden.File(t, "../../docs/reference/metrics.md", b.String())
 }
 
-// tolerance says by how much m may get worse by default, or returns "" if it is not compared.
-func tolerance(m *metric.Info) string {
+// tolerance says by how much a metric may get worse by default, or returns "" if it is not compared.
+func tolerance(id metric.ID) string {
+	m := id.Info()
 	c := m.Compare
 	switch allowed := text.Percent(max(0.05, c.MinTolerance)); {
-	case c.Rank == 0:
+	case !slices.Contains(metric.Compared(), id):
 		return ""
 	case c.InPoints:
 		return "5 points"

@@ -2,27 +2,6 @@ package metric
 
 // This file is the table of metrics. Lists show them in this order.
 
-// Headings under which lists show the metrics.
-const (
-	throughputGroup  = "Throughput and latency"
-	errorGroup       = "Errors and redirections"
-	nodeGroup        = "Nodes and network"
-	hotSpotGroup     = "Hot slots and keys"
-	consistencyGroup = "Stale reads and lost writes"
-	workGroup        = "Work and size"
-	clientGroup      = "Clients and proxies"
-	diagnosisGroup   = "Diagnosis"
-	failoverGroup    = "Failover"
-	replicationGroup = "Replication"
-	busGroup         = "Cluster bus"
-	migrationGroup   = "Slot migration"
-	cachingGroup     = "Caching and buffering"
-	pubSubGroup      = "Pub/Sub"
-	originGroup      = "Origin database"
-	memoryGroup      = "Memory"
-	jobGroup         = "Batch jobs and job queues"
-)
-
 // Selector sets shared by several metrics.
 var (
 	byWorkload = []string{"workload"}
@@ -33,211 +12,210 @@ var (
 
 // Throughput and latency.
 var (
-	Throughput = define(throughputGroup, Info{
+	_ = heading("Throughput and latency")
+
+	Throughput = define(Info{
 		Name: "throughput", Label: "throughput",
 		Topic: AboutThroughput, Unit: PerSecond, CountsOperations: true, Span: Series, Selectors: byWorkload,
-		HigherIsBetter: true, Common: true, Compare: Comparison{Rank: 8},
+		HigherIsBetter: true, Common: true,
 		Description: "successful operations per second",
 	})
-	OfferedLoad = define(throughputGroup, Info{
+	OfferedLoad = define(Info{
 		Name: "offered_load", Label: "offered load",
 		Topic: AboutThroughput, Unit: PerSecond, CountsOperations: true, Span: Series, Selectors: byWorkload,
-		Compare:     neutral,
 		Description: "offered load: operations per second started by open-loop workloads and batch jobs",
 	})
-	Work = define(throughputGroup, Info{
+	Work = define(Info{
 		Name: "work", Label: "useful work per second",
-		Topic: AboutThroughput, Unit: PerSecond, Selectors: byWorkload, HigherIsBetter: true, Compare: otherStatistic,
+		Topic: AboutThroughput, Unit: PerSecond, Selectors: byWorkload, HigherIsBetter: true,
 		Description: "useful work per second: keys and elements read or written, or jobs taken; misses, retries " +
 			"and polls do not count",
 	})
-	MeanLatency = define(throughputGroup, Info{
+	MeanLatency = define(Info{
 		Name: "mean", Label: "mean latency",
-		Topic: AboutLatency, Unit: Micros, Span: Series, Selectors: byWorkload, Common: true, Compare: otherStatistic,
+		Topic: AboutLatency, Unit: Micros, Span: Series, Selectors: byWorkload, Common: true,
 	})
-	P50 = define(throughputGroup, Info{
+	P50 = define(Info{
 		Name: "p50", Label: "median latency",
 		Topic: AboutLatency, Unit: Micros, Quantile: 0.5, Span: Series, Selectors: byWorkload, Common: true,
-		Compare:     Comparison{Rank: 28},
 		Description: "50th percentile (median) latency",
 	})
-	P90 = define(throughputGroup, Info{
+	P90 = define(Info{
 		Name: "p90", Label: "P90 latency",
-		Topic: AboutLatency, Unit: Micros, Quantile: 0.9, Span: Series, Selectors: byWorkload, Compare: otherStatistic,
+		Topic: AboutLatency, Unit: Micros, Quantile: 0.9, Span: Series, Selectors: byWorkload,
 		Description: "90th percentile latency",
 	})
-	P95 = define(throughputGroup, Info{
+	P95 = define(Info{
 		Name: "p95", Label: "P95 latency",
-		Topic: AboutLatency, Unit: Micros, Quantile: 0.95, Span: Series, Selectors: byWorkload, Compare: otherStatistic,
+		Topic: AboutLatency, Unit: Micros, Quantile: 0.95, Span: Series, Selectors: byWorkload,
 		Description: "95th percentile latency",
 	})
-	P99 = define(throughputGroup, Info{
+	P99 = define(Info{
 		Name: "p99", Label: "P99 latency",
 		Topic: AboutLatency, Unit: Micros, Quantile: 0.99, Span: Series, Selectors: byWorkload, Common: true,
-		Compare:     Comparison{Rank: 10, Scale: tail},
+		Compare:     Comparison{Scale: tail},
 		Description: "99th percentile latency",
 	})
-	P999 = define(throughputGroup, Info{
+	P999 = define(Info{
 		Name: "p99.9", Label: "P99.9 latency",
 		Topic: AboutLatency, Unit: Micros, Quantile: 0.999, Span: Series, Selectors: byWorkload, Common: true,
-		Compare:     Comparison{Rank: 29, Scale: coarse, Resolution: 1000},
+		Compare:     Comparison{Scale: coarse, Resolution: 1000},
 		Description: "99.9th percentile latency",
 	})
-	P9999 = define(throughputGroup, Info{
+	P9999 = define(Info{
 		Name: "p99.99", Label: "P99.99 latency",
 		Topic: AboutLatency, Unit: Micros, Quantile: 0.9999, Span: Series, Selectors: byWorkload,
-		Compare:     otherStatistic,
 		Description: "99.99th percentile latency",
 	})
-	MaxLatency = define(throughputGroup, Info{
+	MaxLatency = define(Info{
 		Name: "max", Label: "maximum latency",
 		Topic: AboutLatency, Unit: Micros, Quantile: 1, Span: Series, Selectors: byWorkload, Common: true,
-		Compare: otherStatistic,
 	})
 )
 
 // Errors and redirections.
 var (
-	ErrorsRate = define(errorGroup, Info{
+	_ = heading("Errors and redirections")
+
+	ErrorsRate = define(Info{
 		Name: "errors.rate", Label: "error rate",
 		Topic: AboutErrors, Unit: Share, Span: Series, Selectors: []string{"kind", "workload"}, Common: true,
-		Compare:     Comparison{Rank: 7},
 		Description: "share of operations that failed or never completed",
 	})
-	ErrorsCount = define(errorGroup, Info{
+	ErrorsCount = define(Info{
 		Name: "errors.count", Label: "failed operations",
 		Topic: AboutErrors, Span: Series, Selectors: []string{"kind", "workload"}, Common: true,
-		Compare:     otherStatistic,
 		Description: "failed operations, optionally filtered by an error kind such as CLUSTERDOWN",
 	})
-	WorkloadsFailing = define(errorGroup, Info{
+	WorkloadsFailing = define(Info{
 		Name: "workloads.failing", Label: "failing workloads",
-		Topic: AboutErrors, Span: Series, Compare: otherStatistic,
+		Topic: AboutErrors, Span: Series,
 		Description: "workloads in which most operations fail",
 	})
-	Unanswered = define(errorGroup, Info{
+	Unanswered = define(Info{
 		Name: "unanswered", Label: "operations that never completed",
-		Topic: AboutOverload, Selectors: byWorkload, Compare: otherStatistic,
+		Topic: AboutOverload, Selectors: byWorkload,
 	})
-	CrossSlotCount = define(errorGroup, Info{
+	CrossSlotCount = define(Info{
 		Name: "crossslot.count", Label: "operations rejected with CROSSSLOT",
-		Topic: AboutRedirects, Compare: otherStatistic,
+		Topic: AboutRedirects,
 	})
-	MovedCount = define(errorGroup, Info{
+	MovedCount = define(Info{
 		Name: "moved.count", Label: "MOVED replies",
-		Topic: AboutRedirects, Span: Series, Selectors: byWorkload, Common: true, Compare: partOfLatency,
+		Topic: AboutRedirects, Span: Series, Selectors: byWorkload, Common: true,
 	})
-	AskCount = define(errorGroup, Info{
+	AskCount = define(Info{
 		Name: "ask.count", Label: "ASK replies",
-		Topic: AboutRedirects, Span: Series, Selectors: byWorkload, Compare: partOfLatency,
+		Topic: AboutRedirects, Span: Series, Selectors: byWorkload,
 	})
-	TryAgainCount = define(errorGroup, Info{
+	TryAgainCount = define(Info{
 		Name: "tryagain.count", Label: "TRYAGAIN replies",
-		Topic: AboutRedirects, Span: Series, Selectors: byWorkload, Compare: partOfLatency,
+		Topic: AboutRedirects, Span: Series, Selectors: byWorkload,
 	})
 )
 
 // Nodes and network.
 var (
-	NodeUtilization = define(nodeGroup, Info{
+	_ = heading("Nodes and network")
+
+	NodeUtilization = define(Info{
 		Name: "node.utilization", Label: "CPU",
 		Topic: AboutNodeCPU, Unit: Share, Selectors: byNode, RequiredSelector: "node", IsUtilization: true,
-		Compare:     otherStatistic,
 		Description: "a node's main-thread utilization, including time blocked on disk I/O",
 	})
-	NodeUtilizationMax = define(nodeGroup, Info{
+	NodeUtilizationMax = define(Info{
 		Name: "node.utilization.max", Label: "CPU of the busiest primary",
-		Topic: AboutNodeCPU, Unit: Share, IsUtilization: true, Common: true, Compare: inPoints(15),
+		Topic: AboutNodeCPU, Unit: Share, IsUtilization: true, Common: true, Compare: inPoints,
 		Description: "main-thread utilization of the busiest primary",
 	})
-	NodeUtilizationMean = define(nodeGroup, Info{
+	NodeUtilizationMean = define(Info{
 		Name: "node.utilization.mean", Label: "mean CPU of the primaries",
-		Topic: AboutNodeCPU, Unit: Share, IsUtilization: true, Common: true, Compare: otherStatistic,
+		Topic: AboutNodeCPU, Unit: Share, IsUtilization: true, Common: true,
 		Description: "mean main-thread utilization across primaries",
 	})
-	NodeUtilizationMin = define(nodeGroup, Info{
+	NodeUtilizationMin = define(Info{
 		Name: "node.utilization.min", Label: "main-thread utilization of the least busy primary",
-		Topic: AboutNodeCPU, Unit: Share, IsUtilization: true, Compare: otherStatistic,
+		Topic: AboutNodeCPU, Unit: Share, IsUtilization: true,
 	})
-	IOThreadsUtilization = define(nodeGroup, Info{
+	IOThreadsUtilization = define(Info{
 		Name: "io_threads.utilization", Label: "CPU of the I/O threads",
-		Topic: AboutIOThreads, Unit: Share, IsUtilization: true, Compare: inPoints(17),
+		Topic: AboutIOThreads, Unit: Share, IsUtilization: true, Compare: inPoints,
 		Description: "I/O thread utilization of the busiest node",
 	})
-	ReplicaUtilizationMax = define(nodeGroup, Info{
+	ReplicaUtilizationMax = define(Info{
 		Name: "replica.utilization.max", Label: "CPU of the busiest replica",
-		Topic: AboutReplicas, Unit: Share, IsUtilization: true, Common: true, Compare: inPoints(16),
+		Topic: AboutReplicas, Unit: Share, IsUtilization: true, Common: true, Compare: inPoints,
 		Description: "main-thread utilization of the busiest replica",
 	})
-	ReplicaUtilizationMean = define(nodeGroup, Info{
+	ReplicaUtilizationMean = define(Info{
 		Name: "replica.utilization.mean", Label: "mean main-thread utilization across replicas",
-		Topic: AboutReplicas, Unit: Share, IsUtilization: true, Compare: otherStatistic,
+		Topic: AboutReplicas, Unit: Share, IsUtilization: true,
 	})
-	NodeCommands = define(nodeGroup, Info{
+	NodeCommands = define(Info{
 		Name: "node.commands", Label: "commands executed per second by a node",
-		Topic: AboutBalance, Unit: PerSecond, Selectors: byNode, RequiredSelector: "node", Compare: partOfCPU,
+		Topic: AboutBalance, Unit: PerSecond, Selectors: byNode, RequiredSelector: "node",
 	})
-	NodeShareMax = define(nodeGroup, Info{
+	NodeShareMax = define(Info{
 		Name: "node.share.max", Label: "share of all commands executed by the busiest node",
-		Topic: AboutBalance, Unit: Share, Compare: leftToDiagnosis,
+		Topic: AboutBalance, Unit: Share,
 	})
-	NodeMaxOverMean = define(nodeGroup, Info{
+	NodeMaxOverMean = define(Info{
 		Name: "node.max_over_mean", Label: "ratio of the busiest primary's command count to the mean across primaries",
-		Topic: AboutBalance, Common: true, Compare: leftToDiagnosis,
+		Topic: AboutBalance, Common: true,
 	})
-	NodesUsed = define(nodeGroup, Info{
+	NodesUsed = define(Info{
 		Name: "nodes.used", Label: "primaries that executed at least one command",
-		Topic: AboutBalance, HigherIsBetter: true, Compare: neutral,
+		Topic: AboutBalance, HigherIsBetter: true,
 	})
-	NICUtilizationMax = define(nodeGroup, Info{
+	NICUtilizationMax = define(Info{
 		Name: "nic.utilization.max", Label: "use of the busiest link",
-		Topic: AboutBandwidth, Unit: Share, IsUtilization: true, Common: true, Compare: otherStatistic,
+		Topic: AboutBandwidth, Unit: Share, IsUtilization: true, Common: true,
 		Description: "bandwidth utilization of the busiest NIC",
 	})
-	NICBaselineLoadMax = define(nodeGroup, Info{
+	NICBaselineLoadMax = define(Info{
 		Name: "nic.baseline_load.max", Label: "bandwidth in use",
-		Topic: AboutBandwidth, Unit: Share, IsUtilization: true, MayExceedWhole: true, Compare: inPoints(22),
+		Topic: AboutBandwidth, Unit: Share, IsUtilization: true, MayExceedWhole: true, Compare: inPoints,
 		Description: "traffic of the busiest NIC as a share of network.node_bandwidth; above 100%, it uses up " +
 			"burst credit; with credit, bursts are averaged over their interval",
 	})
-	CoresUtilizationMax = define(nodeGroup, Info{
+	CoresUtilizationMax = define(Info{
 		Name: "cores.utilization.max", Label: "CPU of the busiest machine",
-		Topic: AboutCores, Unit: Share, IsUtilization: true, Compare: inPoints(18),
+		Topic: AboutCores, Unit: Share, IsUtilization: true, Compare: inPoints,
 		Description: "utilization of the cores of the busiest machine, by all threads",
 	})
-	CoresWaitMax = define(nodeGroup, Info{
+	CoresWaitMax = define(Info{
 		Name: "cores.wait.max", Label: "largest share of time that a main thread lost to other threads on its machine",
-		Topic: AboutCores, Unit: Share, Compare: partOfLatency,
+		Topic: AboutCores, Unit: Share,
 	})
-	CPULimitUtilizationMax = define(nodeGroup, Info{
+	CPULimitUtilizationMax = define(Info{
 		Name: "cpu_limit.utilization.max", Label: "CPU limit in use",
-		Topic: AboutCPULimit, Unit: Share, IsUtilization: true, Compare: inPoints(19),
+		Topic: AboutCPULimit, Unit: Share, IsUtilization: true, Compare: inPoints,
 		Description: "largest share of node.cpu_limit that a node used",
 	})
-	ThrottledPeriods = define(nodeGroup, Info{
+	ThrottledPeriods = define(Info{
 		Name: "throttled.periods", Label: "throttled periods",
-		Topic: AboutThrottling, Unit: Share, Common: true, Compare: partOfLatency,
+		Topic: AboutThrottling, Unit: Share, Common: true,
 		Description: "share of CFS periods in which the most throttled node ran out of quota (nr_throttled / " +
 			"nr_periods)",
 	})
-	ThrottledTime = define(nodeGroup, Info{
+	ThrottledTime = define(Info{
 		Name: "throttled.time", Label: "time throttled",
-		Topic: AboutThrottling, Unit: Share, Compare: partOfLatency,
+		Topic: AboutThrottling, Unit: Share,
 		Description: "share of time for which the CPU limit stopped the most throttled node",
 	})
-	BytesOut = define(nodeGroup, Info{
+	BytesOut = define(Info{
 		Name: "bytes.out", Label: "total bytes per second sent by all nodes",
-		Topic: AboutTraffic, Unit: BytesPerSecond, Compare: otherStatistic,
+		Topic: AboutTraffic, Unit: BytesPerSecond,
 	})
-	BytesCrossZone = define(nodeGroup, Info{
+	BytesCrossZone = define(Info{
 		Name: "bytes.cross_zone", Label: "bytes per second sent between availability zones",
-		Topic: AboutTraffic, Unit: BytesPerSecond, Span: WholeRun, Compare: partOfCost,
+		Topic: AboutTraffic, Unit: BytesPerSecond, Span: WholeRun,
 		Description: "bytes per second sent between availability zones, including the warm-up; bursts are averaged " +
 			"over their interval",
 	})
-	BytesCrossZoneClients = define(nodeGroup, Info{
+	BytesCrossZoneClients = define(Info{
 		Name: "bytes.cross_zone.clients", Label: "cross-zone traffic of clients",
-		Topic: AboutTraffic, Unit: BytesPerSecond, Span: WholeRun, Compare: partOfCost,
+		Topic: AboutTraffic, Unit: BytesPerSecond, Span: WholeRun,
 		Description: "the part of bytes.cross_zone that clients and proxies send or receive, which excludes " +
 			"replication",
 	})
@@ -245,30 +223,32 @@ var (
 
 // Hot slots and keys.
 var (
-	SlotsUsed = define(hotSpotGroup, Info{
+	_ = heading("Hot slots and keys")
+
+	SlotsUsed = define(Info{
 		Name: "slots.used", Label: "slots that received at least one command",
-		Topic: AboutSlots, HigherIsBetter: true, Compare: neutral,
+		Topic: AboutSlots, HigherIsBetter: true,
 	})
-	SlotShareMax = define(hotSpotGroup, Info{
+	SlotShareMax = define(Info{
 		Name: "slot.share.max", Label: "share of the hottest slot",
-		Topic: AboutSlots, Unit: Share, Common: true, Compare: leftToDiagnosis,
+		Topic: AboutSlots, Unit: Share, Common: true,
 		Description: "share of all commands that go to the hottest slot",
 	})
-	SlotCPUShareMax = define(hotSpotGroup, Info{
+	SlotCPUShareMax = define(Info{
 		Name: "slot.cpu_share.max", Label: "share of total execution time spent on the most expensive slot",
-		Topic: AboutSlots, Unit: Share, Compare: leftToDiagnosis,
+		Topic: AboutSlots, Unit: Share,
 	})
-	SlotKeysMax = define(hotSpotGroup, Info{
+	SlotKeysMax = define(Info{
 		Name: "slot.keys.max", Label: "keys in the largest slot at the end of the run",
-		Topic: AboutSlots, Compare: leftToDiagnosis,
+		Topic: AboutSlots,
 	})
-	SlotKeysMedian = define(hotSpotGroup, Info{
+	SlotKeysMedian = define(Info{
 		Name: "slot.keys.median", Label: "median number of keys per non-empty slot",
-		Topic: AboutSlots, Compare: neutral,
+		Topic: AboutSlots,
 	})
-	KeyShareMax = define(hotSpotGroup, Info{
+	KeyShareMax = define(Info{
 		Name: "key.share.max", Label: "share of the hottest key",
-		Topic: AboutKeys, Unit: Share, Common: true, Compare: leftToDiagnosis,
+		Topic: AboutKeys, Unit: Share, Common: true,
 		Description: "largest share of any node's commands that go to a single key, measured while the node owns " +
 			"the key's slot",
 	})
@@ -276,733 +256,753 @@ var (
 
 // Stale reads and lost writes.
 var (
-	StaleRate = define(consistencyGroup, Info{
+	_ = heading("Stale reads and lost writes")
+
+	StaleRate = define(Info{
 		Name: "stale.rate", Label: "stale reads",
-		Topic: AboutStaleness, Unit: Share, Common: true, Compare: Comparison{Rank: 9},
+		Topic: AboutStaleness, Unit: Share, Common: true,
 		Description: "share of key reads that returned a stale value",
 	})
-	StaleCount = define(consistencyGroup, Info{
+	StaleCount = define(Info{
 		Name: "stale.count", Label: "key reads that returned a stale value",
-		Topic: AboutStaleness, Compare: otherStatistic,
+		Topic: AboutStaleness,
 	})
-	StaleAge = define(consistencyGroup, Info{
+	StaleAge = define(Info{
 		Name: "stale.age", Label: "mean age of the stale values that were read",
-		Topic: AboutStaleness, Unit: Micros, Compare: otherStatistic,
+		Topic: AboutStaleness, Unit: Micros,
 	})
-	StaleAgeMax = define(consistencyGroup, Info{
+	StaleAgeMax = define(Info{
 		Name: "stale.age.max", Label: "age of the stalest read",
-		Topic: AboutStaleness, Unit: Micros, Compare: otherStatistic,
+		Topic: AboutStaleness, Unit: Micros,
 		Description: "age of the oldest stale value read from a local cache",
 	})
-	LostWrites = define(consistencyGroup, Info{
+	LostWrites = define(Info{
 		Name: "lost_writes", Label: "lost writes",
-		Topic: AboutDataLoss, Span: Cumulative, Common: true, Compare: Comparison{Rank: 1},
+		Topic: AboutDataLoss, Span: Cumulative, Common: true,
 		Description: "acknowledged writes that were lost, in the cluster or in a client's buffer",
 	})
-	LostKeys = define(consistencyGroup, Info{
+	LostKeys = define(Info{
 		Name: "lost_keys", Label: "keys with lost writes",
-		Topic: AboutDataLoss, Span: Cumulative, Compare: otherStatistic,
+		Topic: AboutDataLoss, Span: Cumulative,
 	})
-	CounterLost = define(consistencyGroup, Info{
+	CounterLost = define(Info{
 		Name: "counter.lost", Label: "lost increments",
-		Topic: AboutDataLoss, Span: Cumulative, Selectors: byWorkload, Compare: otherStatistic,
+		Topic: AboutDataLoss, Span: Cumulative, Selectors: byWorkload,
 		Description: "acknowledged increments missing from the counter",
 	})
 )
 
 // Work and size.
 var (
-	CommandsCount = define(workGroup, Info{
+	_ = heading("Work and size")
+
+	CommandsCount = define(Info{
 		Name: "commands.count", Label: "total commands executed by all nodes",
-		Topic: AboutOverhead, Compare: partOfCPU,
+		Topic: AboutOverhead,
 	})
-	CommandsPerOp = define(workGroup, Info{
+	CommandsPerOp = define(Info{
 		Name: "commands_per_op", Label: "commands per operation",
-		Topic: AboutOverhead, Selectors: byWorkload, Compare: partOfCPU,
+		Topic: AboutOverhead, Selectors: byWorkload,
 	})
-	CommandsPerRead = define(workGroup, Info{
+	CommandsPerRead = define(Info{
 		Name: "commands_per_read", Label: "commands per read",
-		Topic: AboutOverhead, Selectors: byWorkload, Compare: partOfCPU,
+		Topic: AboutOverhead, Selectors: byWorkload,
 	})
-	CommandsPerWrite = define(workGroup, Info{
+	CommandsPerWrite = define(Info{
 		Name: "commands_per_write", Label: "commands per write",
-		Topic: AboutOverhead, Selectors: byWorkload, Compare: partOfCPU,
+		Topic: AboutOverhead, Selectors: byWorkload,
 	})
-	RoundTripsPerOp = define(workGroup, Info{
+	RoundTripsPerOp = define(Info{
 		Name: "round_trips_per_op", Label: "sequential round trips per operation",
-		Topic: AboutOverhead, Compare: partOfLatency,
+		Topic: AboutOverhead,
 	})
-	BytesPerOp = define(workGroup, Info{
+	BytesPerOp = define(Info{
 		Name: "bytes_per_op", Label: "traffic per operation",
-		Topic: AboutOverhead, Unit: Bytes, Compare: Comparison{Rank: 35, Scale: coarse, Resolution: 100},
+		Topic: AboutOverhead, Unit: Bytes, Compare: Comparison{Scale: coarse, Resolution: 100},
 		Description: "request and reply bytes per operation; unknown if many operations fail",
 	})
-	StoredKeys = define(workGroup, Info{
+	StoredKeys = define(Info{
 		Name: "stored_keys", Label: "stored keys",
-		Topic: AboutOverhead, Compare: Comparison{Rank: 34, Scale: inventory, Resolution: 1000},
+		Topic: AboutOverhead, Compare: Comparison{Scale: inventory, Resolution: 1000},
 		Description: "keys stored on primaries at the end of the run, including hot-key copies and counter shards",
 	})
-	Machines = define(workGroup, Info{
+	Machines = define(Info{
 		Name: "machines", Label: "machines",
-		Topic: AboutOverhead, Span: WholeRun, Compare: Comparison{Rank: 40, Scale: inventory},
+		Topic: AboutOverhead, Span: WholeRun, Compare: Comparison{Scale: inventory},
 		Description: "number of machines that host nodes",
 	})
-	Cost = define(workGroup, Info{
+	Cost = define(Info{
 		Name: "cost", Label: "monthly cost",
-		Topic: AboutCost, Span: WholeRun, Compare: Comparison{Rank: 11},
+		Topic: AboutCost, Span: WholeRun,
 		Description: "monthly cost in the currency of the prices: nodes, plus cross-zone transfer if it has a price",
 	})
 )
 
 // Clients and proxies.
 var (
-	TopologyRequests = define(clientGroup, Info{
+	_ = heading("Clients and proxies")
+
+	TopologyRequests = define(Info{
 		Name: "topology.requests", Label: "topology requests",
-		Topic: AboutRefresh, Unit: PerSecond, Selectors: byNode, Compare: partOfCPU,
+		Topic: AboutRefresh, Unit: PerSecond, Selectors: byNode,
 		Description: "topology requests (such as CLUSTER SLOTS) per second, summed over all nodes",
 	})
-	TopologyRequestsMax = define(clientGroup, Info{
+	TopologyRequestsMax = define(Info{
 		Name: "topology.requests.max", Label: "highest rate of topology requests on any node",
-		Topic: AboutRefresh, Unit: PerSecond, Compare: partOfCPU,
+		Topic: AboutRefresh, Unit: PerSecond,
 	})
-	TopologyNodes = define(clientGroup, Info{
+	TopologyNodes = define(Info{
 		Name: "topology.nodes", Label: "nodes that received topology requests",
-		Topic: AboutRefresh, Compare: partOfCPU,
+		Topic: AboutRefresh,
 	})
-	TopologyUtilizationMax = define(clientGroup, Info{
+	TopologyUtilizationMax = define(Info{
 		Name: "topology.utilization.max", Label: "highest share of any node's CPU spent on topology requests",
-		Topic: AboutRefresh, Unit: Share, IsUtilization: true, Compare: partOfCPU,
+		Topic: AboutRefresh, Unit: Share, IsUtilization: true,
 	})
-	TopologyUtilizationMean = define(clientGroup, Info{
+	TopologyUtilizationMean = define(Info{
 		Name: "topology.utilization.mean", Label: "mean share of node CPU spent on topology requests",
-		Topic: AboutRefresh, Unit: Share, IsUtilization: true, Compare: partOfCPU,
+		Topic: AboutRefresh, Unit: Share, IsUtilization: true,
 	})
-	ClientUtilization = define(clientGroup, Info{
+	ClientUtilization = define(Info{
 		Name: "client.utilization", Label: "CPU of the clients",
-		Topic: AboutClients, Unit: Share, IsUtilization: true, Compare: inPoints(20),
+		Topic: AboutClients, Unit: Share, IsUtilization: true, Compare: inPoints,
 		Description: "CPU utilization of the client processes",
 	})
-	ProxyConnections = define(clientGroup, Info{
+	ProxyConnections = define(Info{
 		Name: "proxy.connections", Label: "highest number of connections from the proxy to any one node",
-		Topic: AboutProxy, Compare: otherStatistic,
+		Topic: AboutProxy,
 	})
-	ProxyUtilizationMax = define(clientGroup, Info{
+	ProxyUtilizationMax = define(Info{
 		Name: "proxy.utilization.max", Label: "CPU of the busiest proxy",
-		Topic: AboutProxy, Unit: Share, IsUtilization: true, Compare: inPoints(21),
+		Topic: AboutProxy, Unit: Share, IsUtilization: true, Compare: inPoints,
 		Description: "utilization of the busiest proxy worker",
 	})
-	ProxyUtilizationMean = define(clientGroup, Info{
+	ProxyUtilizationMean = define(Info{
 		Name: "proxy.utilization.mean", Label: "mean utilization across proxy workers",
-		Topic: AboutProxy, Unit: Share, IsUtilization: true, Compare: otherStatistic,
+		Topic: AboutProxy, Unit: Share, IsUtilization: true,
 	})
-	ClientPoolWaits = define(clientGroup, Info{
+	ClientPoolWaits = define(Info{
 		Name: "client.pool_waits", Label: "waits for a connection",
-		Topic: AboutClients, Unit: Share, Compare: inPoints(24),
+		Topic: AboutClients, Unit: Share, Compare: inPoints,
 		Description: "share of commands that waited for a free connection",
 	})
-	ClientConnects = define(clientGroup, Info{
+	ClientConnects = define(Info{
 		Name: "client.connects", Label: "connection attempts per second",
-		Topic: AboutClients, Unit: PerSecond, Span: Series, Compare: partOfCPU,
+		Topic: AboutClients, Unit: PerSecond, Span: Series,
 	})
-	ConnectionsMax = define(clientGroup, Info{
+	ConnectionsMax = define(Info{
 		Name: "connections.max", Label: "connections per node",
-		Topic: AboutClients, Compare: Comparison{Rank: 23, Scale: coarse, Resolution: 50},
+		Topic: AboutClients, Compare: Comparison{Scale: coarse, Resolution: 50},
 		Description: "most client connections on any node at the end of the run; requires client.connections or " +
 			"node.maxclients",
 	})
-	ClientConnections = define(clientGroup, Info{
+	ClientConnections = define(Info{
 		Name: "client.connections", Label: "peak number of connections in the client pools",
-		Topic: AboutClients, Span: WholeRun, Compare: otherStatistic,
+		Topic: AboutClients, Span: WholeRun,
 	})
-	LatencyClient = define(clientGroup, Info{
+	LatencyClient = define(Info{
 		Name: "latency.client", Label: "mean time per operation spent in the client",
-		Topic: AboutClients, Unit: Micros, Compare: partOfLatency,
+		Topic: AboutClients, Unit: Micros,
 		Description: "mean time per operation spent in the client, on CPU or waiting for a connection",
 	})
-	LatencyNetwork = define(clientGroup, Info{
+	LatencyNetwork = define(Info{
 		Name: "latency.network", Label: "mean time per operation spent on the network",
-		Topic: AboutClients, Unit: Micros, Compare: partOfLatency,
+		Topic: AboutClients, Unit: Micros,
 	})
-	LatencyQueue = define(clientGroup, Info{
+	LatencyQueue = define(Info{
 		Name: "latency.queue", Label: "mean time per operation spent waiting for the node's main thread",
-		Topic: AboutClients, Unit: Micros, Compare: partOfLatency,
+		Topic: AboutClients, Unit: Micros,
 	})
-	LatencyExecution = define(clientGroup, Info{
+	LatencyExecution = define(Info{
 		Name: "latency.execution", Label: "mean time per operation spent executing commands",
-		Topic: AboutClients, Unit: Micros, Compare: partOfLatency,
+		Topic: AboutClients, Unit: Micros,
 	})
-	LatencyRedirect = define(clientGroup, Info{
+	LatencyRedirect = define(Info{
 		Name: "latency.redirect", Label: "mean time per operation spent on redirects and retries",
-		Topic: AboutClients, Unit: Micros, Compare: partOfLatency,
+		Topic: AboutClients, Unit: Micros,
 	})
-	LatencyProxy = define(clientGroup, Info{
+	LatencyProxy = define(Info{
 		Name: "latency.proxy", Label: "mean time per operation spent in the proxy",
-		Topic: AboutClients, Unit: Micros, Compare: partOfLatency,
+		Topic: AboutClients, Unit: Micros,
 	})
-	Retries = define(clientGroup, Info{
+	Retries = define(Info{
 		Name: "retries", Label: "commands that clients retried",
-		Topic: AboutClients, Compare: partOfLatency,
+		Topic: AboutClients,
 	})
-	CounterRepeated = define(clientGroup, Info{
+	CounterRepeated = define(Info{
 		Name: "counter.repeated", Label: "repeated increments",
-		Topic: AboutClients, Span: Cumulative, Selectors: byWorkload, Compare: partOfLatency,
+		Topic: AboutClients, Span: Cumulative, Selectors: byWorkload,
 		Description: "increments that were executed again because a client resent them",
 	})
-	WaitTimeouts = define(clientGroup, Info{
+	WaitTimeouts = define(Info{
 		Name: "wait_timeouts", Label: "writes whose WAIT timed out before enough replicas acknowledged them",
-		Topic: AboutClients, Compare: partOfLatency,
+		Topic: AboutClients,
 	})
-	SamplerShare = define(clientGroup, Info{
+	SamplerShare = define(Info{
 		Name: "sampler.share", Label: "the hottest key's share of traffic",
-		Topic: AboutSampler, Unit: Share, Span: WholeRun, Compare: neutral,
+		Topic: AboutSampler, Unit: Share, Span: WholeRun,
 		Description: "the hottest key's share of traffic, as estimated by the client samplers",
 	})
-	SamplerError = define(clientGroup, Info{
+	SamplerError = define(Info{
 		Name: "sampler.error", Label: "largest error in the estimated traffic share of the samplers' top ten keys",
-		Topic: AboutSampler, Unit: Share, Span: WholeRun, Compare: neutral,
+		Topic: AboutSampler, Unit: Share, Span: WholeRun,
 	})
-	SamplerRecall = define(clientGroup, Info{
+	SamplerRecall = define(Info{
 		Name: "sampler.recall", Label: "share of the samplers' top ten keys that really are among the ten hottest",
-		Topic: AboutSampler, Unit: Share, Span: WholeRun, HigherIsBetter: true, Compare: neutral,
+		Topic: AboutSampler, Unit: Share, Span: WholeRun, HigherIsBetter: true,
 	})
 )
 
 // Diagnosis.
 var (
-	Overloaded = define(diagnosisGroup, Info{
+	_ = heading("Diagnosis")
+
+	Overloaded = define(Info{
 		Name: "overloaded", Label: "overload",
-		Topic: AboutOverload, Compare: partOfLatency,
+		Topic: AboutOverload,
 		Description: "1 if latency or a write queue keeps growing, clients give up waiting, or the cluster stops " +
 			"serving requests; otherwise 0",
 	})
-	Findings = define(diagnosisGroup, Info{
+	Findings = define(Info{
 		Name: "findings", Label: "findings",
-		Topic: AboutDiagnosis, Span: WholeRun, Selectors: []string{"rule", "subject"}, Compare: leftToDiagnosis,
+		Topic: AboutDiagnosis, Span: WholeRun, Selectors: []string{"rule", "subject"},
 		Description: "number of diagnostics other than plain facts, or of those with a rule or subject",
 	})
 )
 
 // Failover.
 var (
-	FailoverPFail = define(failoverGroup, Info{
+	_ = heading("Failover")
+
+	FailoverPFail = define(Info{
 		Name: "failover.pfail", Label: "time from the fault until the first node flags the failed node as PFAIL",
-		Topic: AboutFailover, Unit: Micros, Span: WholeRun, Selectors: byEvent, Compare: partOfDuration,
+		Topic: AboutFailover, Unit: Micros, Span: WholeRun, Selectors: byEvent,
 	})
-	FailoverQuorum = define(failoverGroup, Info{
+	FailoverQuorum = define(Info{
 		Name:  "failover.quorum",
 		Label: "time from the fault until a majority of primaries flag the failed node as PFAIL",
-		Topic: AboutFailover, Unit: Micros, Span: WholeRun, Selectors: byEvent, Compare: partOfDuration,
+		Topic: AboutFailover, Unit: Micros, Span: WholeRun, Selectors: byEvent,
 	})
-	FailoverFail = define(failoverGroup, Info{
+	FailoverFail = define(Info{
 		Name: "failover.fail", Label: "time from the fault until the first node marks the failed node as FAIL",
-		Topic: AboutFailover, Unit: Micros, Span: WholeRun, Selectors: byEvent, Compare: partOfDuration,
+		Topic: AboutFailover, Unit: Micros, Span: WholeRun, Selectors: byEvent,
 	})
-	FailoverScheduled = define(failoverGroup, Info{
+	FailoverScheduled = define(Info{
 		Name: "failover.scheduled", Label: "time from the fault until a replica schedules an election",
-		Topic: AboutFailover, Unit: Micros, Span: WholeRun, Selectors: byEvent, Compare: partOfDuration,
+		Topic: AboutFailover, Unit: Micros, Span: WholeRun, Selectors: byEvent,
 	})
-	FailoverElection = define(failoverGroup, Info{
+	FailoverElection = define(Info{
 		Name: "failover.election", Label: "time from the fault until a replica starts an election",
-		Topic: AboutFailover, Unit: Micros, Span: WholeRun, Selectors: byEvent, Compare: partOfDuration,
+		Topic: AboutFailover, Unit: Micros, Span: WholeRun, Selectors: byEvent,
 	})
-	FailoverPromoted = define(failoverGroup, Info{
+	FailoverPromoted = define(Info{
 		Name: "failover.promoted", Label: "time until promotion",
-		Topic: AboutFailover, Unit: Micros, Span: WholeRun, Selectors: byEvent, Compare: partOfDuration,
+		Topic: AboutFailover, Unit: Micros, Span: WholeRun, Selectors: byEvent,
 		Description: "time from the fault until a replica wins the election",
 	})
-	FailoverConverged = define(failoverGroup, Info{
+	FailoverConverged = define(Info{
 		Name: "failover.converged", Label: "time from the fault until every node knows the new primary",
-		Topic: AboutFailover, Unit: Micros, Span: WholeRun, Selectors: byEvent, Compare: partOfDuration,
+		Topic: AboutFailover, Unit: Micros, Span: WholeRun, Selectors: byEvent,
 	})
-	FailoverRecovered = define(failoverGroup, Info{
+	FailoverRecovered = define(Info{
 		Name: "failover.recovered", Label: "failover time",
-		Topic: AboutOutage, Unit: Micros, Span: WholeRun, Selectors: byEvent, Common: true, Compare: otherStatistic,
+		Topic: AboutOutage, Unit: Micros, Span: WholeRun, Selectors: byEvent, Common: true,
 		Description: "time from the fault until all slots are served and every node reports cluster_state:ok; 0 if " +
 			"there was no outage",
 	})
-	OutageSlotSeconds = define(failoverGroup, Info{
+	OutageSlotSeconds = define(Info{
 		Name: "outage.slot_seconds", Label: "seconds of unavailability",
-		Topic: AboutOutage, Span: Cumulative, countsSlots: true, Compare: otherStatistic,
+		Topic: AboutOutage, Span: Cumulative, countsSlots: true,
 		Description: "seconds of unavailability, summed over all slots",
 	})
-	OutageSlots = define(failoverGroup, Info{
+	OutageSlots = define(Info{
 		Name: "outage.slots", Label: "slots that were unavailable at any point in the run",
-		Topic: AboutOutage, Span: WholeRun, countsSlots: true, Compare: otherStatistic,
+		Topic: AboutOutage, Span: WholeRun, countsSlots: true,
 	})
-	OutageLongest = define(failoverGroup, Info{
+	OutageLongest = define(Info{
 		Name: "outage.longest", Label: "longest outage",
-		Topic: AboutOutage, Unit: Micros, Span: WholeRun, Common: true, Compare: Comparison{Rank: 5},
+		Topic: AboutOutage, Unit: Micros, Span: WholeRun, Common: true,
 		Description: "longest continuous outage of a single slot",
 	})
-	RecoveryTime = define(failoverGroup, Info{
+	RecoveryTime = define(Info{
 		Name: "recovery_time", Label: "recovery time",
-		Topic: AboutOutage, Unit: Micros, Span: WholeRun, Compare: otherStatistic,
+		Topic: AboutOutage, Unit: Micros, Span: WholeRun,
 		Description: "time from a fault until every slot is served, and operations and flushes no longer fail or " +
 			`wait over 1 s; the longest of separate outages, or "never" if the run ends during one`,
 	})
-	Elections = define(failoverGroup, Info{
+	Elections = define(Info{
 		Name: "elections", Label: "elections started",
-		Topic: AboutControl, Span: Series, Compare: partOfDuration,
+		Topic: AboutControl, Span: Series,
 	})
-	ElectionsWon = define(failoverGroup, Info{
+	ElectionsWon = define(Info{
 		Name: "elections.won", Label: "elections won",
-		Topic: AboutControl, Span: Series, Compare: partOfDuration,
+		Topic: AboutControl, Span: Series,
 	})
-	Promotions = define(failoverGroup, Info{
+	Promotions = define(Info{
 		Name: "promotions", Label: "replicas promoted to primary",
-		Topic: AboutControl, Span: Series, Common: true, Compare: partOfDuration,
+		Topic: AboutControl, Span: Series, Common: true,
 		Description: "replicas promoted to primary, by election or manually",
 	})
-	VotesDenied = define(failoverGroup, Info{
+	VotesDenied = define(Info{
 		Name: "votes.denied", Label: "failover votes that were denied",
-		Topic: AboutControl, Span: Series, Selectors: []string{"reason"}, Compare: partOfDuration,
+		Topic: AboutControl, Span: Series, Selectors: []string{"reason"},
 	})
-	TimelineCount = define(failoverGroup, Info{
+	TimelineCount = define(Info{
 		Name: "timeline.count", Label: "number of timeline events",
-		Topic: AboutControl, Span: Series, Selectors: byTimeline, Compare: neutral,
+		Topic: AboutControl, Span: Series, Selectors: byTimeline,
 		Description: "number of timeline events, optionally filtered by a kind such as pfail",
 	})
-	TimelineFirst = define(failoverGroup, Info{
+	TimelineFirst = define(Info{
 		Name: "timeline.first", Label: "time until the event",
 		Topic: AboutControl, Unit: Micros, Span: WholeRun, Selectors: byTimeline, RequiredSelector: "kind",
-		Compare: neutral,
 		Description: "time from a scenario event (by default the earliest) to the first timeline event of the " +
 			"given kind",
 	})
-	TimelineLast = define(failoverGroup, Info{
+	TimelineLast = define(Info{
 		Name: "timeline.last", Label: "time until the final event",
 		Topic: AboutControl, Unit: Micros, Span: WholeRun, Selectors: byTimeline, RequiredSelector: "kind",
-		Compare: neutral,
 		Description: "time from a scenario event (by default the earliest) to the last timeline event of the given " +
 			"kind",
 	})
-	TimelineGapMax = define(failoverGroup, Info{
+	TimelineGapMax = define(Info{
 		Name:  "timeline.gap.max",
 		Label: "longest interval between consecutive timeline events of the given kind on one node",
 		Topic: AboutControl, Unit: Micros, Span: WholeRun, Selectors: byTimeline, RequiredSelector: "kind",
-		Compare: neutral,
 	})
-	PrimariesDown = define(failoverGroup, Info{
+	PrimariesDown = define(Info{
 		Name: "primaries.down", Label: "slot owners that are down at the end of the run",
-		Topic: AboutControl, Compare: partOfDuration,
+		Topic: AboutControl,
 	})
-	NodesClusterDown = define(failoverGroup, Info{
+	NodesClusterDown = define(Info{
 		Name: "nodes.cluster_down", Label: "nodes that see the cluster down",
-		Topic: AboutControl, Compare: partOfDuration,
+		Topic:       AboutControl,
 		Description: "nodes that report cluster_state:fail at the end of the run",
 	})
 )
 
 // Replication.
 var (
-	FullResyncs = define(replicationGroup, Info{
+	_ = heading("Replication")
+
+	FullResyncs = define(Info{
 		Name: "full_resyncs", Label: "full resyncs",
-		Topic: AboutControl, Span: Series, Common: true, Compare: partOfDuration,
+		Topic: AboutControl, Span: Series, Common: true,
 		Description: "full resynchronizations",
 	})
-	PartialResyncs = define(replicationGroup, Info{
+	PartialResyncs = define(Info{
 		Name: "partial_resyncs", Label: "partial resynchronizations",
-		Topic: AboutControl, Span: Series, Compare: partOfDuration,
+		Topic: AboutControl, Span: Series,
 	})
-	ReplicationLagMax = define(replicationGroup, Info{
+	ReplicationLagMax = define(Info{
 		Name: "replication.lag.max", Label: "replication lag",
-		Topic: AboutReplicas, Unit: Bytes, Common: true, Compare: Comparison{Rank: 36, Scale: coarse, Resolution: 1e6},
+		Topic: AboutReplicas, Unit: Bytes, Common: true, Compare: Comparison{Scale: coarse, Resolution: 1e6},
 		Description: "maximum replication lag in bytes, sampled 256 times per run",
 	})
 )
 
 // Cluster bus.
 var (
-	BusBytes = define(busGroup, Info{
+	_ = heading("Cluster bus")
+
+	BusBytes = define(Info{
 		Name: "bus.bytes", Label: "cluster bus bytes per second sent by a node",
-		Topic: AboutBus, Unit: BytesPerSecond, Selectors: byNode, Compare: partOfCPU,
+		Topic: AboutBus, Unit: BytesPerSecond, Selectors: byNode,
 		Description: "cluster bus bytes per second sent by a node; the mean across nodes if none is selected",
 	})
-	BusMessages = define(busGroup, Info{
+	BusMessages = define(Info{
 		Name: "bus.messages", Label: "cluster bus messages per second sent by a node",
-		Topic: AboutBus, Unit: PerSecond, Selectors: byNode, Compare: partOfCPU,
+		Topic: AboutBus, Unit: PerSecond, Selectors: byNode,
 		Description: "cluster bus messages per second sent by a node; the mean across nodes if none is selected",
 	})
-	BusMessageBytes = define(busGroup, Info{
+	BusMessageBytes = define(Info{
 		Name: "bus.message_bytes", Label: "mean size of a cluster bus message",
-		Topic: AboutBus, Unit: Bytes, Compare: partOfCPU,
+		Topic: AboutBus, Unit: Bytes,
 	})
-	BusQueueMax = define(busGroup, Info{
+	BusQueueMax = define(Info{
 		Name: "bus.queue.max", Label: "peak send buffer size of any cluster bus link",
-		Topic: AboutBus, Unit: Bytes, Selectors: byNode, Compare: partOfLatency,
+		Topic: AboutBus, Unit: Bytes, Selectors: byNode,
 	})
-	BusConnects = define(busGroup, Info{
+	BusConnects = define(Info{
 		Name: "bus.connects", Label: "cluster bus connection attempts per second",
-		Topic: AboutBus, Unit: PerSecond, Selectors: byNode, Compare: partOfCPU,
+		Topic: AboutBus, Unit: PerSecond, Selectors: byNode,
 		Description: "cluster bus connection attempts per second, summed over all nodes",
 	})
-	BusUtilizationMax = define(busGroup, Info{
+	BusUtilizationMax = define(Info{
 		Name: "bus.utilization.max", Label: "highest share of any node's CPU spent on the cluster bus",
-		Topic: AboutBus, Unit: Share, IsUtilization: true, Compare: partOfCPU,
+		Topic: AboutBus, Unit: Share, IsUtilization: true,
 	})
-	BusUtilizationMean = define(busGroup, Info{
+	BusUtilizationMean = define(Info{
 		Name: "bus.utilization.mean", Label: "mean share of node CPU spent on the cluster bus",
-		Topic: AboutBus, Unit: Share, IsUtilization: true, Compare: partOfCPU,
+		Topic: AboutBus, Unit: Share, IsUtilization: true,
 	})
 )
 
 // Slot migration.
 var (
-	MigrationDuration = define(migrationGroup, Info{
+	_ = heading("Slot migration")
+
+	MigrationDuration = define(Info{
 		Name: "migration.duration", Label: "migration time",
 		Topic: AboutMigration, Unit: Micros, Span: WholeRun, Selectors: byEvent, Common: true,
-		Compare:     Comparison{Rank: 32, Scale: coarse},
+		Compare:     Comparison{Scale: coarse},
 		Description: `duration of a slot migration; "never" if it does not finish`,
 	})
-	MigrationSlots = define(migrationGroup, Info{
+	MigrationSlots = define(Info{
 		Name: "migration.slots", Label: "migrated slots",
-		Topic: AboutMigration, Span: Cumulative, Selectors: byEvent, Compare: partOfDuration,
+		Topic: AboutMigration, Span: Cumulative, Selectors: byEvent,
 	})
-	MigrationKeys = define(migrationGroup, Info{
+	MigrationKeys = define(Info{
 		Name: "migration.keys", Label: "migrated keys",
-		Topic: AboutMigration, Span: Cumulative, Selectors: byEvent, Compare: partOfDuration,
+		Topic: AboutMigration, Span: Cumulative, Selectors: byEvent,
 	})
-	MigrationBytes = define(migrationGroup, Info{
+	MigrationBytes = define(Info{
 		Name: "migration.bytes", Label: "bytes of migrated values",
-		Topic: AboutMigration, Unit: Bytes, Span: Cumulative, Selectors: byEvent, Compare: partOfDuration,
+		Topic: AboutMigration, Unit: Bytes, Span: Cumulative, Selectors: byEvent,
 	})
-	MigrationRoundTrips = define(migrationGroup, Info{
+	MigrationRoundTrips = define(Info{
 		Name: "migration.round_trips", Label: "round trips made by the migration tool and by MIGRATE",
-		Topic: AboutMigration, Span: Cumulative, Selectors: []string{"event", "command"}, Compare: partOfDuration,
+		Topic: AboutMigration, Span: Cumulative, Selectors: []string{"event", "command"},
 	})
-	MigrationFailed = define(migrationGroup, Info{
+	MigrationFailed = define(Info{
 		Name: "migration.failed", Label: "failed migrations",
-		Topic: AboutMigration, Span: Cumulative, Selectors: byEvent, Compare: Comparison{Rank: 6},
+		Topic: AboutMigration, Span: Cumulative, Selectors: byEvent,
 		Description: "slot migrations that failed or never started",
 	})
-	MigrationBlockSource = define(migrationGroup, Info{
+	MigrationBlockSource = define(Info{
 		Name: "migration.block.source", Label: "longest time that a migration blocked the source",
-		Topic: AboutMigration, Unit: Micros, Span: WholeRun, Selectors: byEvent, Compare: partOfLatency,
+		Topic: AboutMigration, Unit: Micros, Span: WholeRun, Selectors: byEvent,
 	})
-	MigrationBlockTarget = define(migrationGroup, Info{
+	MigrationBlockTarget = define(Info{
 		Name: "migration.block.target", Label: "longest time that a migration blocked the target",
-		Topic: AboutMigration, Unit: Micros, Span: WholeRun, Compare: partOfLatency,
+		Topic: AboutMigration, Unit: Micros, Span: WholeRun,
 	})
-	MigrationPause = define(migrationGroup, Info{
+	MigrationPause = define(Info{
 		Name: "migration.pause", Label: "longest write pause of an atomic slot migration",
-		Topic: AboutMigration, Unit: Micros, Span: WholeRun, Selectors: byEvent, Compare: partOfLatency,
+		Topic: AboutMigration, Unit: Micros, Span: WholeRun, Selectors: byEvent,
 	})
-	MigrationBufferMax = define(migrationGroup, Info{
+	MigrationBufferMax = define(Info{
 		Name: "migration.buffer.max", Label: "peak size of the writes buffered during an atomic slot migration",
-		Topic: AboutMigration, Unit: Bytes, Span: WholeRun, Selectors: byEvent, Compare: partOfDuration,
+		Topic: AboutMigration, Unit: Bytes, Span: WholeRun, Selectors: byEvent,
 	})
-	MigrationRetries = define(migrationGroup, Info{
+	MigrationRetries = define(Info{
 		Name: "migration.retries", Label: "migrations that the target retried",
-		Topic: AboutMigration, Span: Cumulative, Selectors: byEvent, Compare: partOfDuration,
+		Topic: AboutMigration, Span: Cumulative, Selectors: byEvent,
 	})
-	SlotsOpen = define(migrationGroup, Info{
+	SlotsOpen = define(Info{
 		Name: "slots.open", Label: "open slots",
-		Topic: AboutSlots, Compare: leftToDiagnosis,
+		Topic:       AboutSlots,
 		Description: "open slots (migrating or importing) at the end of the run",
 	})
-	NodeSlots = define(migrationGroup, Info{
+	NodeSlots = define(Info{
 		Name: "node.slots", Label: "slots that a node owns at the end of the run",
-		Topic: AboutSlots, Selectors: byNode, RequiredSelector: "node", Compare: neutral,
+		Topic: AboutSlots, Selectors: byNode, RequiredSelector: "node",
 	})
-	NodeSlotsMax = define(migrationGroup, Info{
+	NodeSlotsMax = define(Info{
 		Name: "node.slots.max", Label: "highest number of slots owned by any primary at the end of the run",
-		Topic: AboutSlots, Compare: neutral,
+		Topic: AboutSlots,
 	})
-	NodeSlotsMin = define(migrationGroup, Info{
+	NodeSlotsMin = define(Info{
 		Name: "node.slots.min", Label: "lowest number of slots owned by any primary at the end of the run",
-		Topic: AboutSlots, Compare: neutral,
+		Topic: AboutSlots,
 	})
-	SlotsUncovered = define(migrationGroup, Info{
+	SlotsUncovered = define(Info{
 		Name: "slots.uncovered", Label: "slots that no node serves at the end of the run",
-		Topic: AboutSlots, Compare: partOfDuration,
+		Topic: AboutSlots,
 	})
-	KeysDuplicated = define(migrationGroup, Info{
+	KeysDuplicated = define(Info{
 		Name:  "keys.duplicated",
 		Label: "keys in migrated slots that exist on more than one primary at the end of the run",
-		Topic: AboutKeys, Compare: leftToDiagnosis,
+		Topic: AboutKeys,
 	})
-	KeysStranded = define(migrationGroup, Info{
+	KeysStranded = define(Info{
 		Name:  "keys.stranded",
 		Label: "keys in migrated slots that exist only on the wrong primary at the end of the run",
-		Topic: AboutKeys, Compare: leftToDiagnosis,
+		Topic: AboutKeys,
 	})
-	KeysMissing = define(migrationGroup, Info{
+	KeysMissing = define(Info{
 		Name: "keys.missing", Label: "missing keys",
-		Topic: AboutKeys, Selectors: []string{"reason"}, Compare: leftToDiagnosis,
+		Topic: AboutKeys, Selectors: []string{"reason"},
 		Description: "keys that are not on any running node at the end of the run, excluding deleted, evicted and " +
 			"expired keys",
 	})
-	KeysWithoutExpiry = define(migrationGroup, Info{
+	KeysWithoutExpiry = define(Info{
 		Name: "keys.without_expiry", Label: "keys that should have a TTL but were left without one",
-		Topic: AboutKeys, Span: Cumulative, Compare: neutral,
+		Topic: AboutKeys, Span: Cumulative,
 	})
 )
 
 // Caching and buffering.
 var (
-	Misses = define(cachingGroup, Info{
+	_ = heading("Caching and buffering")
+
+	Misses = define(Info{
 		Name: "misses", Label: "reads of keys that do not exist",
-		Topic: AboutCaching, DependsOnExpiry: true, Compare: otherStatistic,
+		Topic: AboutCaching, DependsOnExpiry: true,
 		Description: "reads of keys that do not exist (keyspace_misses)",
 	})
-	HitRate = define(cachingGroup, Info{
+	HitRate = define(Info{
 		Name: "hit_rate", Label: "hit ratio",
-		Topic: AboutCaching, Unit: Share, HigherIsBetter: true, DependsOnExpiry: true, Compare: inPoints(25),
+		Topic: AboutCaching, Unit: Share, HigherIsBetter: true, DependsOnExpiry: true, Compare: inPoints,
 		Description: "hit ratio of the nodes: the share of key reads that find the key",
 	})
-	CacheHitRate = define(cachingGroup, Info{
+	CacheHitRate = define(Info{
 		Name: "cache.hit_rate", Label: "local cache hit ratio",
-		Topic: AboutCaching, Unit: Share, Selectors: byWorkload, HigherIsBetter: true, Common: true,
-		Compare:     inPoints(26),
+		Topic: AboutCaching, Unit: Share, Selectors: byWorkload, HigherIsBetter: true, Common: true, Compare: inPoints,
 		Description: "hit ratio of the local caches",
 	})
-	CacheHits = define(cachingGroup, Info{
+	CacheHits = define(Info{
 		Name: "cache.hits", Label: "reads served by the local caches",
-		Topic: AboutCaching, Selectors: byWorkload, HigherIsBetter: true, Compare: otherStatistic,
+		Topic: AboutCaching, Selectors: byWorkload, HigherIsBetter: true,
 	})
-	CacheKeys = define(cachingGroup, Info{
+	CacheKeys = define(Info{
 		Name: "cache.keys", Label: "entries in all local caches at the end of the run",
-		Topic: AboutCaching, Compare: otherStatistic,
+		Topic: AboutCaching,
 	})
-	CacheBytes = define(cachingGroup, Info{
+	CacheBytes = define(Info{
 		Name: "cache.bytes", Label: "local cache size",
-		Topic: AboutCaching, Unit: Bytes, Compare: Comparison{Rank: 39, Scale: coarse, Resolution: 1e6},
+		Topic: AboutCaching, Unit: Bytes, Compare: Comparison{Scale: coarse, Resolution: 1e6},
 		Description: "size of all local caches at the end of the run",
 	})
-	RefusedRate = define(cachingGroup, Info{
+	RefusedRate = define(Info{
 		Name: "refused.rate", Label: "refused operations",
-		Topic: AboutCaching, Unit: Share, Selectors: byWorkload, Compare: neutral,
+		Topic: AboutCaching, Unit: Share, Selectors: byWorkload,
 		Description: "share of operations that clients refuse because of reject_locally",
 	})
-	CoalescedCount = define(cachingGroup, Info{
+	CoalescedCount = define(Info{
 		Name: "coalesced.count", Label: "reads that shared the result of an identical read in flight",
-		Topic: AboutCaching, Selectors: byWorkload, Compare: neutral,
+		Topic: AboutCaching, Selectors: byWorkload,
 		Description: "reads that shared the result of an identical read in flight (request coalescing)",
 	})
-	BufferAgeMax = define(cachingGroup, Info{
+	BufferAgeMax = define(Info{
 		Name: "buffer.age.max", Label: "longest time that a client buffered an acknowledged write",
-		Topic: AboutCaching, Unit: Micros, Span: WholeRun, Compare: neutral,
+		Topic: AboutCaching, Unit: Micros, Span: WholeRun,
 	})
-	BufferLost = define(cachingGroup, Info{
+	BufferLost = define(Info{
 		Name: "buffer.lost", Label: "lost buffered writes",
-		Topic: AboutCaching, Span: Cumulative, Compare: Comparison{Rank: 2},
+		Topic: AboutCaching, Span: Cumulative,
 		Description: "buffered writes lost in a client crash, or in a flush that failed or was never answered",
 	})
-	BufferPending = define(cachingGroup, Info{
+	BufferPending = define(Info{
 		Name: "buffer.pending", Label: "buffered writes that are still in the clients when the run ends",
-		Topic: AboutCaching, Compare: neutral,
+		Topic: AboutCaching,
 	})
-	TrackingKeys = define(cachingGroup, Info{
+	TrackingKeys = define(Info{
 		Name: "tracking.keys", Label: "keys in the tracking tables of all nodes at the end of the run",
-		Topic: AboutCaching, Compare: leftToDiagnosis,
+		Topic: AboutCaching,
 	})
-	TrackingItems = define(cachingGroup, Info{
+	TrackingItems = define(Info{
 		Name: "tracking.items", Label: "tracked pairs of key and client",
-		Topic: AboutCaching, Compare: leftToDiagnosis,
+		Topic:       AboutCaching,
 		Description: "(key, client) pairs in the tracking tables at the end of the run (tracking_total_items)",
 	})
-	Invalidations = define(cachingGroup, Info{
+	Invalidations = define(Info{
 		Name: "invalidations", Label: "invalidation messages per second",
-		Topic: AboutCaching, Unit: PerSecond, Span: WholeRun, Compare: partOfCPU,
+		Topic: AboutCaching, Unit: PerSecond, Span: WholeRun,
 		Description: "invalidation messages per second, including the warm-up",
 	})
 )
 
 // Pub/Sub.
 var (
-	PubSubDelivered = define(pubSubGroup, Info{
+	_ = heading("Pub/Sub")
+
+	PubSubDelivered = define(Info{
 		Name: "pubsub.delivered", Label: "messages per second that subscribers read",
-		Topic: AboutPubSub, Unit: PerSecond, HigherIsBetter: true, Compare: otherStatistic,
+		Topic: AboutPubSub, Unit: PerSecond, HigherIsBetter: true,
 		Description: "messages per second that subscribers read, summed over all subscribers",
 	})
-	PubSubP50 = define(pubSubGroup, Info{
+	PubSubP50 = define(Info{
 		Name: "pubsub.p50", Label: "median time from publishing a message until a subscriber reads it",
-		Topic: AboutPubSub, Unit: Micros, Compare: otherStatistic,
+		Topic: AboutPubSub, Unit: Micros,
 	})
-	PubSubP99 = define(pubSubGroup, Info{
+	PubSubP99 = define(Info{
 		Name: "pubsub.p99", Label: "P99 message delivery",
-		Topic: AboutPubSub, Unit: Micros, Compare: Comparison{Rank: 30, Scale: coarse},
+		Topic: AboutPubSub, Unit: Micros, Compare: Comparison{Scale: coarse},
 		Description: "99th percentile of that delivery latency",
 	})
-	PubSubMax = define(pubSubGroup, Info{
+	PubSubMax = define(Info{
 		Name: "pubsub.max", Label: "longest delivery latency",
-		Topic: AboutPubSub, Unit: Micros, Compare: otherStatistic,
+		Topic: AboutPubSub, Unit: Micros,
 	})
-	PubSubLost = define(pubSubGroup, Info{
+	PubSubLost = define(Info{
 		Name: "pubsub.lost", Label: "undelivered messages",
-		Topic: AboutPubSub, Span: Cumulative, Compare: otherStatistic,
+		Topic: AboutPubSub, Span: Cumulative,
 		Description: "published messages that never reach a subscriber, counted once for each subscriber",
 	})
-	PubSubLossRate = define(pubSubGroup, Info{
+	PubSubLossRate = define(Info{
 		Name: "pubsub.loss_rate", Label: "lost messages",
-		Topic: AboutPubSub, Unit: Share, Span: WholeRun, Compare: Comparison{Rank: 4},
+		Topic: AboutPubSub, Unit: Share, Span: WholeRun,
 		Description: "the same, as a share of all messages, warm-up included",
 	})
-	PubSubBacklog = define(pubSubGroup, Info{
+	PubSubBacklog = define(Info{
 		Name: "pubsub.backlog", Label: "messages still on their way to a subscriber at the end of the run",
-		Topic: AboutPubSub, Compare: otherStatistic,
+		Topic: AboutPubSub,
 	})
-	PubSubDisconnected = define(pubSubGroup, Info{
+	PubSubDisconnected = define(Info{
 		Name: "pubsub.disconnected", Label: "subscriber connections closed by client-output-buffer-limit",
-		Topic: AboutPubSub, Span: Cumulative, Compare: partOfLatency,
+		Topic: AboutPubSub, Span: Cumulative,
 	})
 )
 
 // Origin database.
 var (
-	OriginRate = define(originGroup, Info{
+	_ = heading("Origin database")
+
+	OriginRate = define(Info{
 		Name: "origin.rate", Label: "database reads",
-		Topic: AboutOrigin, Unit: PerSecond, Span: Series, Compare: otherStatistic,
+		Topic: AboutOrigin, Unit: PerSecond, Span: Series,
 		Description: "reads per second on the origin database behind the cache",
 	})
-	OriginPeak = define(originGroup, Info{
+	OriginPeak = define(Info{
 		Name: "origin.peak", Label: "peak database reads",
-		Topic: AboutOrigin, Unit: PerSecond, Compare: otherStatistic,
+		Topic: AboutOrigin, Unit: PerSecond,
 		Description: "reads per second on the origin database in its busiest time bucket",
 	})
-	OriginUtilization = define(originGroup, Info{
+	OriginUtilization = define(Info{
 		Name: "origin.utilization", Label: "database utilization",
-		Topic: AboutOrigin, Unit: Share, IsUtilization: true, Compare: inPoints(27),
+		Topic: AboutOrigin, Unit: Share, IsUtilization: true, Compare: inPoints,
 		Description: "utilization of the origin database",
 	})
-	OriginMean = define(originGroup, Info{
+	OriginMean = define(Info{
 		Name: "origin.mean", Label: "mean latency of the origin database",
-		Topic: AboutOrigin, Unit: Micros, Compare: partOfLatency,
+		Topic: AboutOrigin, Unit: Micros,
 		Description: "mean latency of the origin database, including queueing",
 	})
-	OriginP99 = define(originGroup, Info{
+	OriginP99 = define(Info{
 		Name: "origin.p99", Label: "99th percentile latency of the origin database",
-		Topic: AboutOrigin, Unit: Micros, Compare: partOfLatency,
+		Topic: AboutOrigin, Unit: Micros,
 	})
-	OriginMax = define(originGroup, Info{
+	OriginMax = define(Info{
 		Name: "origin.max", Label: "maximum latency of the origin database",
-		Topic: AboutOrigin, Unit: Micros, Compare: partOfLatency,
+		Topic: AboutOrigin, Unit: Micros,
 	})
 )
 
 // Memory.
 var (
-	MemoryMax = define(memoryGroup, Info{
+	_ = heading("Memory")
+
+	MemoryMax = define(Info{
 		Name: "memory.max", Label: "memory of the fullest primary",
-		Topic: AboutMemory, Unit: Bytes, Common: true, Compare: otherStatistic,
+		Topic: AboutMemory, Unit: Bytes, Common: true,
 		Description: "memory used for keys on the fullest primary at the end of the run; requires maxmemory",
 	})
-	MemoryUtilizationMax = define(memoryGroup, Info{
+	MemoryUtilizationMax = define(Info{
 		Name: "memory.utilization.max", Label: "memory in use",
-		Topic: AboutMemory, Unit: Share, MayExceedWhole: true, Compare: inPoints(12),
+		Topic: AboutMemory, Unit: Share, MayExceedWhole: true, Compare: inPoints,
 		Description: "memory.max as a share of maxmemory",
 	})
-	MemoryTimeToFull = define(memoryGroup, Info{
+	MemoryTimeToFull = define(Info{
 		Name: "memory.time_to_full", Label: "time until memory is full",
-		Topic: AboutMemory, Unit: Micros, Span: WholeRun, HigherIsBetter: true, Compare: otherStatistic,
+		Topic: AboutMemory, Unit: Micros, Span: WholeRun, HigherIsBetter: true,
 		Description: `time until the first node reaches maxmemory, extrapolated from the run; "never" if the data fits`,
 	})
-	MemoryNeeded = define(memoryGroup, Info{
+	MemoryNeeded = define(Info{
 		Name: "memory.needed", Label: "memory needed",
-		Topic: AboutMemory, Unit: Share, Span: WholeRun, MayExceedWhole: true, Compare: otherStatistic,
+		Topic: AboutMemory, Unit: Share, Span: WholeRun, MayExceedWhole: true,
 		Description: "memory needed for the initial keys on the fullest primary, as a share of maxmemory; above " +
 			"100% they do not fit",
 	})
-	EvictedKeys = define(memoryGroup, Info{
+	EvictedKeys = define(Info{
 		Name: "evicted_keys", Label: "evicted keys",
-		Topic: AboutKeys, DependsOnExpiry: true, Common: true,
-		Compare: Comparison{Rank: 33, Scale: coarse, Resolution: 100},
+		Topic: AboutKeys, DependsOnExpiry: true, Common: true, Compare: Comparison{Scale: coarse, Resolution: 100},
 	})
-	LFUCounterMax = define(memoryGroup, Info{
+	LFUCounterMax = define(Info{
 		Name: "lfu.counter.max", Label: "highest LFU access counter at the end of the run",
-		Topic: AboutKeys, Compare: neutral,
+		Topic: AboutKeys,
 	})
-	ListLengthMax = define(memoryGroup, Info{
+	ListLengthMax = define(Info{
 		Name: "list.length.max", Label: "peak length of the longest list",
-		Topic: AboutKeys, Span: WholeRun, Compare: neutral,
+		Topic: AboutKeys, Span: WholeRun,
 	})
-	ListEvicted = define(memoryGroup, Info{
+	ListEvicted = define(Info{
 		Name: "list.evicted", Label: "evicted elements",
-		Topic: AboutKeys, Compare: otherStatistic,
+		Topic:       AboutKeys,
 		Description: "list elements lost to eviction; not included in lost_writes",
 	})
-	MemoryCOWMax = define(memoryGroup, Info{
+	MemoryCOWMax = define(Info{
 		Name: "memory.cow.max", Label: "copy-on-write memory",
-		Topic: AboutBuffers, Unit: Bytes, Span: WholeRun, Compare: Comparison{Rank: 38, Scale: coarse, Resolution: 1e6},
+		Topic: AboutBuffers, Unit: Bytes, Span: WholeRun, Compare: Comparison{Scale: coarse, Resolution: 1e6},
 		Description: "peak copy-on-write memory on any node while a forked child was running",
 	})
-	OutputBuffersMax = define(memoryGroup, Info{
+	OutputBuffersMax = define(Info{
 		Name: "output_buffers.max", Label: "output buffers",
-		Topic: AboutBuffers, Unit: Bytes, Span: WholeRun, Compare: Comparison{Rank: 37, Scale: coarse, Resolution: 1e6},
+		Topic: AboutBuffers, Unit: Bytes, Span: WholeRun, Compare: Comparison{Scale: coarse, Resolution: 1e6},
 		Description: "peak total size of the client output buffers on any node",
 	})
-	OutputBuffersGrowing = define(memoryGroup, Info{
+	OutputBuffersGrowing = define(Info{
 		Name: "output_buffers.growing", Label: "growing output buffers",
-		Topic: AboutBuffers, Span: WholeRun, Compare: otherStatistic,
+		Topic: AboutBuffers, Span: WholeRun,
 		Description: "nodes whose client output buffers are still growing at the end of the run",
 	})
-	OutputBuffersDisconnected = define(memoryGroup, Info{
+	OutputBuffersDisconnected = define(Info{
 		Name: "output_buffers.disconnected", Label: "clients disconnected by client-output-buffer-limit",
-		Topic: AboutBuffers, Compare: partOfLatency,
+		Topic: AboutBuffers,
 	})
 )
 
 // Batch jobs and job queues.
 var (
-	JobDuration = define(jobGroup, Info{
+	_ = heading("Batch jobs and job queues")
+
+	JobDuration = define(Info{
 		Name: "job.duration", Label: "job time",
 		Topic: AboutJobs, Unit: Micros, Span: WholeRun, Selectors: byWorkload,
-		Compare:     Comparison{Rank: 31, Scale: coarse, Resolution: 10_000},
+		Compare:     Comparison{Scale: coarse, Resolution: 10_000},
 		Description: "time that the longest burst of a batch job takes, until its last reply",
 	})
-	QueueThroughput = define(jobGroup, Info{
+	QueueThroughput = define(Info{
 		Name: "queue.throughput", Label: "jobs per second that consumers take",
 		Topic: AboutQueues, Unit: PerSecond, Span: Series, Selectors: byWorkload, HigherIsBetter: true,
-		Compare: otherStatistic,
 	})
-	QueueOffered = define(jobGroup, Info{
+	QueueOffered = define(Info{
 		Name: "queue.offered", Label: "jobs per second that producers add",
-		Topic: AboutQueues, Unit: PerSecond, Span: Series, Selectors: byWorkload, Compare: neutral,
+		Topic: AboutQueues, Unit: PerSecond, Span: Series, Selectors: byWorkload,
 		Description: "jobs per second that producers add, counted once for each group or reader that must take them",
 	})
-	QueueDropped = define(jobGroup, Info{
+	QueueDropped = define(Info{
 		Name: "queue.dropped", Label: "dropped jobs",
-		Topic: AboutQueues, Selectors: byWorkload, Compare: Comparison{Rank: 3},
+		Topic: AboutQueues, Selectors: byWorkload,
 		Description: "jobs that are trimmed or deleted before a consumer takes them",
 	})
-	QueueDepthMean = define(jobGroup, Info{
+	QueueDepthMean = define(Info{
 		Name: "queue.depth.mean", Label: "mean number of jobs that wait for a consumer",
-		Topic: AboutQueues, Selectors: byWorkload, Compare: otherStatistic,
+		Topic: AboutQueues, Selectors: byWorkload,
 	})
-	QueueDepthMax = define(jobGroup, Info{
+	QueueDepthMax = define(Info{
 		Name: "queue.depth.max", Label: "peak backlog",
-		Topic: AboutQueues, Selectors: byWorkload, Compare: otherStatistic,
+		Topic: AboutQueues, Selectors: byWorkload,
 		Description: "peak number of waiting jobs in the queues of one workload",
 	})
-	QueueWaitMean = define(jobGroup, Info{
+	QueueWaitMean = define(Info{
 		Name: "queue.wait.mean", Label: "mean queue wait",
-		Topic: AboutQueues, Unit: Micros, Selectors: byWorkload, Compare: otherStatistic,
+		Topic: AboutQueues, Unit: Micros, Selectors: byWorkload,
 		Description: "mean time from adding a job until a consumer takes it or the run ends",
 	})
-	QueueWaitP50 = define(jobGroup, Info{
+	QueueWaitP50 = define(Info{
 		Name: "queue.wait.p50", Label: "median queue wait",
-		Topic: AboutQueues, Unit: Micros, Span: Series, Selectors: byWorkload, Compare: otherStatistic,
+		Topic: AboutQueues, Unit: Micros, Span: Series, Selectors: byWorkload,
 		Description: "median of that wait",
 	})
-	QueueWaitP99 = define(jobGroup, Info{
+	QueueWaitP99 = define(Info{
 		Name: "queue.wait.p99", Label: "P99 queue wait",
 		Topic: AboutQueues, Unit: Micros, Span: Series, Selectors: byWorkload, Common: true,
-		Compare:     Comparison{Rank: 14, Scale: coarse, Resolution: 10_000},
+		Compare:     Comparison{Scale: coarse, Resolution: 10_000},
 		Description: "99th percentile of the time that a job waits for a consumer",
 	})
-	QueueWaitMax = define(jobGroup, Info{
+	QueueWaitMax = define(Info{
 		Name: "queue.wait.max", Label: "longest queue wait",
-		Topic: AboutQueues, Unit: Micros, Span: Series, Selectors: byWorkload, Compare: otherStatistic,
+		Topic: AboutQueues, Unit: Micros, Span: Series, Selectors: byWorkload,
 		Description: "longest such wait",
 	})
-	ConsumersUtilization = define(jobGroup, Info{
+	ConsumersUtilization = define(Info{
 		Name: "consumers.utilization", Label: "consumer utilization",
-		Topic: AboutQueues, Unit: Share, Selectors: byWorkload, IsUtilization: true, Compare: inPoints(13),
+		Topic: AboutQueues, Unit: Share, Selectors: byWorkload, IsUtilization: true, Compare: inPoints,
 		Description: "share of time that consumers spend processing jobs",
 	})
-	ConsumersErrors = define(jobGroup, Info{
+	ConsumersErrors = define(Info{
 		Name: "consumers.errors", Label: "failed requests of consumers",
-		Topic: AboutQueues, Selectors: byWorkload, Compare: partOfLatency,
+		Topic: AboutQueues, Selectors: byWorkload,
 		Description: "failed requests of consumers, each followed by a pause of 1 s",
 	})
 )
