@@ -233,7 +233,7 @@ func (s *Settings) SortKey(w *Workload) string {
 
 // sampleApplications samples the keys of the applications, unless the results depend on all of them.
 func (s *Settings) sampleApplications() {
-	sendsKEYS := func(a *Application) bool { return a.Traffic.Keyless["KEYS"] > 0 }
+	sendsKEYS := func(a *Application) bool { return a.Traffic.Keyless[wire.KEYS.String()] > 0 }
 	if slices.ContainsFunc(s.Applications, sendsKEYS) || slices.ContainsFunc(s.Events, fault.Event.MovesSlots) ||
 		s.CachesValues() || s.Proxy.Cache.Enabled() || s.Origin.Enabled() {
 		return

@@ -34,11 +34,11 @@ func (s *Settings) Data() result.Data {
 			groups = append(groups, []*Workload{w})
 		}
 		for _, c := range s.callsOf(w) {
-			if name := c.String(); name == "KEYS" || name == "SCAN" {
+			if c.IteratesKeys() {
 				if d.Scans == nil {
 					d.Scans = map[string]float64{}
 				}
-				d.Scans[name] += c.rate
+				d.Scans[c.String()] += c.rate
 			}
 		}
 	}

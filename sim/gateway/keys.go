@@ -358,7 +358,7 @@ func scan(r *request) {
 		return
 	}
 	count = min(count, maxKeys)
-	r.Command, _ = wire.ParseCommand("scan")
+	r.Command = wire.SCAN
 	r.Arg = uint32(count)
 	r.execute = func(at sim.Time) any {
 		names := []any{}

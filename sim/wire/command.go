@@ -16,8 +16,7 @@ import (
 // It is one byte because [Message] has none to spare. [NumCommands] fails to compile once the table is too long.
 type Command uint8
 
-// The commands that the simulator refers to by name; [ParseCommand] finds the others. The
-// topology queries must be consecutive.
+// The commands that the simulator refers to by name. The topology queries must be consecutive.
 const (
 	GET Command = iota
 	SET
@@ -72,6 +71,15 @@ const (
 	numNamed
 )
 
+// The commands of otherCommands that code refers to by name. [ParseCommand] finds the rest.
+var (
+	EVALSHA = commandsByName["evalsha"]
+	EXISTS  = commandsByName["exists"]
+	INCRBY  = commandsByName["incrby"]
+	KEYS    = commandsByName["keys"]
+	SCAN    = commandsByName["scan"]
+)
+
 // MaxCustom is the number of custom reads, and of custom writes, that a run can declare.
 const MaxCustom = 8
 
@@ -112,6 +120,9 @@ const (
 	splits           // has the same effect if a client sends its keys in several commands
 	cursor           // returns one page of an iteration
 	storeOption      // can name a further key in a STORE option
+	iterates         // goes through all keys of a node, at once or by cursor
+	copies           // copies the value of its first key to its second
+	renames          // moves the value of its first key to its second
 )
 
 // Common combinations of flags.
@@ -333,6 +344,15 @@ func (c Command) HasCursor() bool { return c.is(cursor) }
 
 // HasStoreOption reports whether c can name a further key in a STORE option, as SORT can.
 func (c Command) HasStoreOption() bool { return c.is(storeOption) }
+
+// IteratesKeys reports whether c goes through all keys of a node, either at once or by cursor.
+func (c Command) IteratesKeys() bool { return c.is(iterates) }
+
+// Copies reports whether c gives its second key the value of its first, and keeps the first.
+func (c Command) Copies() bool { return c.is(copies) }
+
+// Renames reports whether c gives its second key the value of its first, and deletes the first.
+func (c Command) Renames() bool { return c.is(renames) }
 
 // IsLua reports whether c runs a Lua script or function.
 func (c Command) IsLua() bool { return c.is(interpreted) }

@@ -1,7 +1,9 @@
 package wire
 
-// The command table. A row holds all that the simulator, the importer and the benchmark know about a command; see
-// [commandInfo] for the columns. To add a command, add a row to otherCommands, as CONTRIBUTING.md describes.
+// The command table. A row holds the properties that a command can share with others; see [commandInfo] for the
+// columns. The simulator, the importer and the benchmark ask for these, and name a command only for what is particular
+// to it, such as the options of SORT or the effect of RENAME on a node. To add a command, add a row to otherCommands,
+// as CONTRIBUTING.md describes.
 
 // Syntax and cost of the commands that run a script. The cost applies if the workload does
 // not describe the script; see [Script].
@@ -70,7 +72,7 @@ var namedCommands = [numNamed]commandInfo{
 		syntax(KeysFirst, ValueNone, CountAfterKey, 0), returns(0, 7), Cost{Base: 560, Byte: 240, Element: 82}},
 	HDEL: {"HDEL", example("KEY {M}"), always, updates | removes, "hash", PerElement,
 		syntax(KeysFirst, ValueNone, CountArguments, 1), status(17), Cost{Base: 740, Element: 220}},
-	RENAME: {"RENAME", noExample, always, updates | multiKey, "any", Constant,
+	RENAME: {"RENAME", noExample, always, updates | multiKey | renames, "any", Constant,
 		syntax(KeysFirstTwo, ValueNone, CountNone, 0), status(0), Cost{Base: 740, Key: 420}},
 	SMOVE: {"SMOVE", noExample, always, updates | multiKey | moves, "set", Constant,
 		syntax(KeysFirstTwo, ValueNone, CountNone, 1), status(17), Cost{Base: 740, Key: 420}},
@@ -212,7 +214,7 @@ var otherCommands = [...]commandInfo{
 		syntax(KeysAll, ValueNone, CountNone, 0), status(0), Cost{Base: 780000, Key: 420}},
 
 	// Keys of any type.
-	{"COPY", example("KEY NEW").on("hash"), since("6.2"), writes | multiKey, "any", Linear,
+	{"COPY", example("KEY NEW").on("hash"), since("6.2"), writes | multiKey | copies, "any", Linear,
 		syntax(KeysFirstTwo, ValueNone, CountNone, 0), status(0), Cost{Base: 900, Key: 420, Element: 150}},
 	{"DUMP", example("KEY").on("hash"), always, reads, "any", Linear,
 		syntax(KeysFirst, ValueStored, CountNone, 0), returns(0, 7), Cost{Base: 650, Byte: 60, Element: 110}},
@@ -222,7 +224,7 @@ var otherCommands = [...]commandInfo{
 		syntax(KeysFirst, ValueNone, CountNone, 1).withTTL(TTLUnixSeconds), status(17), Cost{Base: 980}},
 	{"EXPIRETIME", example("KEY"), since("7.0"), reads, "any", Constant,
 		syntax(KeysFirst, ValueNone, CountNone, 0), status(0), Cost{Base: 510}},
-	{"KEYS", example("nothing*"), always, readonly | slotRouted, "", PerKey,
+	{"KEYS", example("nothing*"), always, readonly | slotRouted | iterates, "", PerKey,
 		syntax(KeysNone, ValueNone, CountNone, 1), lists(14, KeyBytes), Cost{Base: 650, Element: 10}},
 	{"PERSIST", example("KEY"), always, updates | setsTTL, "any", Constant,
 		syntax(KeysFirst, ValueNone, CountNone, 0).withTTL(TTLRemoved), status(0), Cost{Base: 530}},
@@ -236,9 +238,9 @@ var otherCommands = [...]commandInfo{
 		syntax(KeysFirst, ValueNone, CountNone, 0), status(0), Cost{Base: 490}},
 	{"RANDOMKEY", example(""), always, readonly | slotRouted, "", Constant,
 		syntax(KeysNone, ValueNone, CountNone, 0), status(0), Cost{Base: 600}},
-	{"RENAMENX", example("KEY NEW"), always, updates | multiKey, "any", Constant,
+	{"RENAMENX", example("KEY NEW"), always, updates | multiKey | renames, "any", Constant,
 		syntax(KeysFirstTwo, ValueNone, CountNone, 0), status(0), Cost{Base: 960, Key: 420}},
-	{"SCAN", example("0 COUNT N"), always, readonly | slotRouted | cursor, "", Ranged,
+	{"SCAN", example("0 COUNT N"), always, readonly | slotRouted | iterates | cursor, "", Ranged,
 		syntax(KeysNone, ValueNone, CountOption, 3), lists(26, 13), Cost{Base: 660, Element: 140}},
 	{"RESTORE", noExample, always, writes | overwrites, "any", Constant,
 		syntax(KeysFirst, ValueSecondAfterKey, CountNone, 2), sends(7), Cost{Base: 1100, Byte: 3000}},

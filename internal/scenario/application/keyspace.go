@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"hotslot/sim"
+	"hotslot/sim/wire"
 	"hotslot/workloads"
 	"hotslot/workloads/keypattern"
 	"hotslot/workloads/recording"
@@ -84,7 +85,8 @@ func (s *Summary) countLookups() {
 	for _, c := range s.all {
 		for _, call := range c.executed() {
 			command := call.Command
-			isRead := (command.ReturnsValues() || call.Name == "exists") && !command.IsLua() && !c.isStartup
+			recorded, _ := wire.ParseCommand(call.Name) // differs from command if that is a substitute
+			isRead := (command.ReturnsValues() || recorded == wire.EXISTS) && !command.IsLua() && !c.isStartup
 			for i, key := range call.Keys {
 				if isRead {
 					s.patternOf[key].lookups.add(exists[key], call.Facts.Has(recording.ClockInKey))
@@ -92,9 +94,9 @@ func (s *Summary) countLookups() {
 					isCold[key] = isCold[key] || !isUsed[key]
 				}
 				exists[key] = exists[key] || call.Facts.Has(recording.Existed)
-				switch isRenamed := strings.HasPrefix(call.Name, "rename"); {
-				case isRenamed || call.Name == "copy":
-					exists[key] = i > 0 || !isRenamed
+				switch {
+				case recorded.Renames() || recorded.Copies():
+					exists[key] = i > 0 || recorded.Copies()
 				case command.Deletes() || 0 < call.TTL && call.TTL < time.Millisecond: // as with EXPIRE key 0
 					exists[key] = false
 				case creates(call, i):

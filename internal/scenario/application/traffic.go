@@ -54,8 +54,8 @@ type command struct {
 
 // reportedName returns the name under which a command is reported.
 func reportedName(name string) string {
-	if strings.EqualFold(name, "eval") { // Clients send it once to load a script.
-		return "EVALSHA"
+	if strings.EqualFold(name, wire.EVAL.String()) { // Clients send it once to load a script.
+		return wire.EVALSHA.String()
 	}
 	return strings.ToUpper(name)
 }

@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"hotslot/result"
+	"hotslot/sim/wire"
 )
 
 // A keyspacePair holds two versions of the same keys. If they are new, was is the zero value.
@@ -252,11 +253,12 @@ func ttlsWithout(k, other result.Keyspace) []float64 {
 
 // addedScans reports KEYS and SCAN in ordinary workloads. It is the counterpart of [pair.keyless].
 func addedScans(was, is map[string]float64) (all []result.TrafficChange) {
+	keys := wire.KEYS.String()
 	for _, name := range slices.Sorted(maps.Keys(is)) {
 		if is[name] > maxGrowth*was[name] {
 			// A SCAN that replaces KEYS is the usual fix, so it only warns.
 			all = append(all, result.TrafficChange{Kind: result.MoreScans, Command: name, Before: was[name],
-				After: is[name], Level: failsIf(name == "KEYS" || is["KEYS"] >= was["KEYS"])})
+				After: is[name], Level: failsIf(name == keys || is[keys] >= was[keys])})
 		}
 	}
 	return all

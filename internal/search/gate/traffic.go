@@ -55,14 +55,15 @@ func failsIf(fails bool) result.ChangeLevel {
 // keyless returns the commands without keys that are new or much more frequent. A SCAN fails unless it
 // replaces KEYS, because it takes far more calls to iterate over the keys in production than in the test.
 func (p *pair) keyless() (all []result.TrafficChange) {
-	replacesKEYS := p.is.Keyless["KEYS"] < p.was.Keyless["KEYS"]
+	keys, scan := wire.KEYS.String(), wire.SCAN.String()
+	replacesKEYS := p.is.Keyless[keys] < p.was.Keyless[keys]
 	add := func(kind result.TrafficChangeKind, was, is map[string]int) {
 		for _, name := range slices.Sorted(maps.Keys(is)) {
 			before, after := p.was.perRequest(was[name]), p.is.perRequest(is[name])
 			// The total must rise too. A fixed number of calls is more per request in a shorter test.
 			if after > maxGrowth*before && is[name] > was[name] {
 				all = append(all, result.TrafficChange{Kind: kind, Command: name, Before: before, After: after,
-					Level: failsIf(name == "KEYS" || name == "SCAN" && !replacesKEYS)})
+					Level: failsIf(name == keys || name == scan && !replacesKEYS)})
 			}
 		}
 	}

@@ -96,7 +96,7 @@ func NewWorkload(
 		return nil, err
 	}
 	if s.FlushInterval > 0 && slices.Contains(w.Sent, wire.INCR) {
-		w.Sent = append(w.Sent, incrBy)
+		w.Sent = append(w.Sent, wire.INCRBY)
 	}
 	calls := slices.Clone(w.calls)
 	for _, c := range w.Sent {
@@ -125,8 +125,6 @@ func NewWorkload(
 
 // ErrCrossSlot means that a workload sends commands whose keys are in several slots.
 var ErrCrossSlot = errors.New(`the servers would reply CROSSSLOT. Use a hash tag, or split = "per-slot"`)
-
-var incrBy, _ = wire.ParseCommand("incrby")
 
 // canSend reports whether c, and any commands that it calls in s, can be sent to a real server.
 func canSend(s *scenario.Workload, c wire.Command) bool {
@@ -176,7 +174,7 @@ func (w *Workload) crossesSlots() bool {
 
 func runsScript(c wire.Command) bool { return isEval(c) || c == wire.EXEC }
 
-func isEval(c wire.Command) bool { return c == wire.EVAL || c.String() == "EVALSHA" }
+func isEval(c wire.Command) bool { return c == wire.EVAL || c == wire.EVALSHA }
 
 // writeScript writes a script that calls the scenario's commands. For each of the operation's keys, KEYS has one
 // key from each of w.keySets, and ARGV has all other arguments of its calls.
@@ -321,7 +319,7 @@ func (op *Operation) args(name string) []string {
 	w, call := op.Workload, wire.Call{Command: op.Command, Count: op.Count}
 	switch {
 	case op.Merged > 0 && op.Command == wire.INCR:
-		return []string{incrBy.String(), w.expand(call, name, op)[1], strconv.Itoa(op.Merged)}
+		return []string{wire.INCRBY.String(), w.expand(call, name, op)[1], strconv.Itoa(op.Merged)}
 	case op.Merged > 0 && op.Command.SendsValues(): // PFADD has to send every element.
 		call.Count = uint32(op.Merged) * op.Command.Count(op.Count)
 	}
