@@ -454,6 +454,32 @@ func startDelayingProxy(t *testing.T, server *realserver.Server, delay time.Dura
 	}
 }
 
+// Beyond those of the load, a benchmark needs three connections to a node: for INFO, for the keys and for the memory.
+func TestBenchFitsMaxclients(t *testing.T) {
+	t.Parallel()
+	realserver.Each(t, func(t *testing.T, p realserver.Program) {
+		t.Parallel()
+		dir := t.TempDir()
+		file := write(t, dir, "s.toml", benchCounter, `
+duration = "300ms"
+warmup   = "0s"
+cluster  = { kind = "standalone" }
+client   = { processes = 1, connections = 4 }
+`)
+		for _, args := range [][]string{
+			{"--loads=1", "--seeds=2"}, {"--calibrate", filepath.Join(dir, "m.toml"), "--duration=1s"},
+		} {
+			server := p.Start(t, "--maxclients", "8") // The test has one too.
+			wantBench(
+				t,
+				call(append([]string{"bench", file, "redis://127.0.0.1:" + server.Port}, args...)...),
+				exitPassed,
+			)
+			contains(t, "INFO", server.Text("info stats"), "rejected_connections:0")
+		}
+	})
+}
+
 // A write that arrives after its timeout must be removed or, if it takes another timeout, reported.
 func TestBenchAccountsForLateWrites(t *testing.T) {
 	t.Parallel()

@@ -158,6 +158,7 @@ func (b *Bench) Close() error {
 	if !b.cluster.hasWritten {
 		return nil
 	}
+	b.cluster.closeAdmins() // They may have writes in flight too.
 	unanswered := b.cluster.drainer.wait()
 	if err := cmp.Or(b.cluster.removeKeys(), unanswered); err != nil {
 		return fmt.Errorf(

@@ -165,11 +165,10 @@ func (b *Bench) observe(ctx context.Context, s *scenario.Settings, length time.D
 		return nil, err
 	}
 	defer g.close()
-	primaries, err := b.cluster.openAll(ctx, b.cluster.primaries())
+	primaries, err := b.cluster.primaryAdmins(ctx)
 	if err != nil {
 		return nil, err
 	}
-	defer closeAll(primaries)
 	next, stop := iter.Pull(repeat(loadgen.Operations(own, b.scenario.Seed, s.Warmup+s.Duration)))
 	defer stop()
 	c := &calibrator{cluster: b.cluster, generator: g, gets: probes[:1], next: next, depth: 1,

@@ -41,6 +41,7 @@ type cluster struct {
 type node struct {
 	addr      string
 	isReplica bool
+	admin     *conn  // nil until [cluster.admin] opens it
 	cursor    uint64 // where [cluster.checkPrefix] continues
 	removed   int    // keys that [cluster.removeKeysFrom] has found
 }
@@ -158,7 +159,10 @@ func (c *cluster) primaries() (all []*node) {
 	return all
 }
 
-func (c *cluster) close() { c.endpoint.Close() }
+func (c *cluster) close() {
+	c.closeAdmins()
+	c.endpoint.Close()
+}
 
 // An info holds the fields of a reply to INFO.
 type info map[string]string
@@ -252,11 +256,10 @@ func (c *cluster) fill(ctx context.Context, all []*loadgen.Workload, seed uint64
 	if err := c.removeKeys(); err != nil {
 		return err
 	}
-	primaries, err := c.openAll(ctx, c.primaries())
+	primaries, err := c.primaryAdmins(ctx)
 	if err != nil {
 		return err
 	}
-	defer closeAll(primaries)
 	if err := c.sendToPrimaries(ctx, primaries, loadgen.Fill(all, seed)); err != nil {
 		return err
 	}
@@ -269,8 +272,9 @@ func (c *cluster) fill(ctx context.Context, all []*loadgen.Workload, seed uint64
 				return err
 			}
 		}
-		primary.timeout = 2 * c.timeout // A replica that lags is not a lost connection.
-		if _, err := primary.do("WAIT", len(c.shards[i])-1, c.timeout.Milliseconds()); err != nil {
+		waiting := *primary
+		waiting.timeout = 2 * c.timeout // A replica that lags is not a lost connection.
+		if _, err := waiting.do("WAIT", len(c.shards[i])-1, c.timeout.Milliseconds()); err != nil {
 			return err
 		}
 	}
@@ -293,11 +297,10 @@ func (c *cluster) removeKeys() error {
 }
 
 func (c *cluster) removeKeysFrom(ctx context.Context, n *node) error {
-	conn, err := c.open(ctx, n)
+	conn, err := c.admin(ctx, n)
 	if err != nil {
 		return err
 	}
-	defer conn.close()
 	for cursor := uint64(0); ; {
 		keys, next, err := conn.scan(cursor, "MATCH", c.prefix+"*", "COUNT", 1000)
 		if err != nil {
@@ -326,10 +329,12 @@ func (c *cluster) checkCanRemove(ctx context.Context) error {
 			unlinks = append(unlinks, loadgen.Command{Args: []string{"UNLINK", key}, Slot: slot})
 		}
 	}
-	primaries, err := c.openAll(ctx, c.primaries())
+	if err := c.removeKeys(); err != nil {
+		return err
+	}
+	primaries, err := c.primaryAdmins(ctx)
 	if err != nil {
 		return err
 	}
-	defer closeAll(primaries)
-	return cmp.Or(c.removeKeys(), c.sendToPrimaries(ctx, primaries, slices.Values(unlinks)))
+	return c.sendToPrimaries(ctx, primaries, slices.Values(unlinks))
 }

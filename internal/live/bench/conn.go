@@ -7,6 +7,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"math"
 	"net"
 	"strconv"
 	"strings"
@@ -62,6 +63,41 @@ func (c *cluster) openAll(ctx context.Context, nodes []*node) (conns []*conn, er
 		conns = append(conns, opened)
 	}
 	return conns, nil
+}
+
+// admin returns the connection to n that creates, checks and removes keys. There is only one, because every
+// connection counts toward maxclients. After an error on it, call [cluster.closeAdmins] before using it again.
+func (c *cluster) admin(ctx context.Context, n *node) (_ *conn, err error) {
+	if n.admin != nil {
+		if _, err := n.admin.do("PING"); err == nil {
+			return n.admin, nil
+		}
+		n.admin.close() // The server may have closed it for being idle during a long run.
+	}
+	n.admin, err = c.open(ctx, n)
+	return n.admin, err
+}
+
+// primaryAdmins returns the [cluster.admin] connection to each of [cluster.primaries].
+func (c *cluster) primaryAdmins(ctx context.Context) (conns []*conn, err error) {
+	for _, n := range c.primaries() {
+		admin, err := c.admin(ctx, n)
+		if err != nil {
+			return nil, err
+		}
+		conns = append(conns, admin)
+	}
+	return conns, nil
+}
+
+// closeAdmins closes the connections that [cluster.admin] has opened.
+func (c *cluster) closeAdmins() {
+	for _, n := range c.nodes {
+		if n.admin != nil {
+			n.admin.close()
+			n.admin = nil
+		}
+	}
 }
 
 // close hands the socket to the drainer. It does not block.
@@ -157,6 +193,10 @@ func readLine(r *bufio.Reader) ([]byte, error) {
 
 var errProtocol = errors.New("the reply is not valid RESP2")
 
+// maxLength is the largest length of a string or an array that [skipReply] accepts. It is far above any reply to a
+// benchmark, and keeps the sum of the lengths from overflowing.
+const maxLength = math.MaxInt32
+
 // skipReply consumes a reply without allocating memory. If the reply is an error, it returns a [redis.Error].
 // An error within an array, such as the reply to EXEC, does not count.
 func skipReply(r *bufio.Reader) error {
@@ -174,9 +214,9 @@ func skipReply(r *bufio.Reader) error {
 		}
 		length, err := strconv.Atoi(string(line[1:]))
 		switch {
-		case err != nil || kind != '*' && kind != '$':
+		case err != nil || kind != '*' && kind != '$', length < -1 || length > maxLength:
 			return errProtocol
-		case length < 0: // nil
+		case length == -1: // nil
 		case kind == '*':
 			total += length
 		default:

@@ -64,11 +64,10 @@ func (c *cluster) checkStillIdle(ctx context.Context) error {
 // checkPrefix returns an error if it finds a key on n without c.prefix. To bound its time, it reads about
 // 10,000 keys, and the next call continues after them.
 func (c *cluster) checkPrefix(ctx context.Context, n *node) error {
-	conn, err := c.open(ctx, n)
+	conn, err := c.admin(ctx, n)
 	if err != nil {
 		return err
 	}
-	defer conn.close()
 	keys, next, err := conn.scan(n.cursor, "COUNT", 10_000)
 	if err != nil {
 		return err
