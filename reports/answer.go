@@ -77,7 +77,7 @@ func caveats(r *result.Result) []doc.Line {
 // highestSeed returns the highest value of a metric in any run, and the seed of that run.
 func highestSeed(runs []result.SeedMetrics, id metric.ID) (highest float64, seed uint64) {
 	for _, run := range runs {
-		if v := run.Values[id.String()]; v > highest {
+		if v := run.Values[result.MetricKey{ID: id}]; v > highest {
 			highest, seed = v, run.Seed
 		}
 	}

@@ -141,8 +141,8 @@ func TestWorstSeed(t *testing.T) {
 	withOutage := func(name string, worst float64) result.Strategy {
 		return result.Strategy{Name: name, Control: &result.Control{Longest: result.One(5.8e6)},
 			Runs: []result.SeedMetrics{
-				{Seed: 1, Values: map[string]float64{"outage.longest": 5e6}},
-				{Seed: 11, Values: map[string]float64{"outage.longest": worst}},
+				{Seed: 1, Values: map[result.MetricKey]float64{{ID: metric.OutageLongest}: 5e6}},
+				{Seed: 11, Values: map[result.MetricKey]float64{{ID: metric.OutageLongest}: worst}},
 			}}
 	}
 	got := caveats(&result.Result{Strategies: []result.Strategy{withOutage("near", 6e6), withOutage("far", 17.2e6)}})

@@ -75,7 +75,7 @@ func describeGain(r *result.Result, s, base *result.Strategy) string {
 	was := mainMiss(base)
 	if base.SLO.IsMet() { // The table shows an objective in place of an indicator with the same metric.
 		for _, t := range base.SLO.Thresholds {
-			if !t.IsDefault && t.Quantity.Metric.String() == r.Indicator.Metric {
+			if !t.IsDefault && r.Indicator.Metric == (result.MetricKey{ID: t.Quantity.Metric}) {
 				was = &t
 			}
 		}

@@ -157,10 +157,13 @@ func explainingColumns(r *result.Result) (all []column) {
 	add(isBusy, cpu, metric.NodeUtilizationMax, func(s *result.Strategy) string { return text.Percent(busiestCPU(s)) })
 
 	in := r.Indicator
-	id, _ := metric.Lookup(in.Metric)
+	id := in.Metric.ID
+	if in.Metric.Workload != "" {
+		id = metric.ID{} // A column for all workloads does not replace this one.
+	}
 	isCovered := id == metric.OutageLongest || id == metric.LostWrites ||
-		in.Metric == result.BusiestNode || in.Metric == result.LongestBusy
-	add(in.Metric != "" && !isCovered, strings.ToUpper(in.Name), id, func(s *result.Strategy) string {
+		id == metric.BusiestNode || id == metric.LongestBusy
+	add(in.Metric != result.MetricKey{} && !isCovered, strings.ToUpper(in.Name), id, func(s *result.Strategy) string {
 		return text.IndicatorUnit(in).Number(float64(s.Indicator))
 	})
 	return all

@@ -195,7 +195,6 @@ const (
 // A SeedMetrics holds the metrics of one run by which two results are compared seed by seed.
 type SeedMetrics struct {
 	Seed uint64 `json:"seed"`
-	// Values is keyed by quantity, as a threshold names it, such as "p99". It omits those that the
-	// run did not measure.
-	Values map[string]float64 `json:"values"`
+	// Values omits the metrics that the run did not measure.
+	Values map[MetricKey]float64 `json:"values"`
 }

@@ -36,19 +36,12 @@ func (o *SLO) Find(q Quantity) *Threshold {
 // An Indicator is the measurement that goes with the leading finding, such as the longest stall for a slow
 // command. Its value under each strategy is in [Strategy.Indicator].
 type Indicator struct {
-	Strategy       string `json:"strategy"` // the strategy whose finding leads the report
-	Metric         string `json:"metric"`   // a [Quantity] in threshold syntax, or one of the constants below
-	Name           string `json:"name"`     // a noun phrase without an article, such as "longest stall"
-	Unit           string `json:"unit"`     // as in [Threshold.Unit]
-	HigherIsBetter bool   `json:"higher_is_better,omitzero"`
+	Strategy       string    `json:"strategy"` // the strategy whose finding leads the report
+	Metric         MetricKey `json:"metric"`   // may be a metric that only indicators use, such as "longest-stall"
+	Name           string    `json:"name"`     // a noun phrase without an article, such as "longest stall"
+	Unit           string    `json:"unit"`     // as in [Threshold.Unit]
+	HigherIsBetter bool      `json:"higher_is_better,omitzero"`
 }
-
-// Values of [Indicator.Metric] that are the highest value of a field of [Node].
-const (
-	BusiestNode  = "busiest-node"  // Utilization
-	LongestStall = "longest-stall" // LongestUs
-	LongestBusy  = "longest-busy"  // LongestBusyUs
-)
 
 // Ordered returns the strategies in the order of [Result.Order].
 func (r *Result) Ordered() []*Strategy {

@@ -16,6 +16,7 @@ import (
 	"path/filepath"
 	"slices"
 
+	"hotslot/internal/metric"
 	"hotslot/internal/run/experiment"
 	"hotslot/internal/scenario"
 	"hotslot/result"
@@ -144,7 +145,7 @@ func (m method) predict(records []record) (p prediction, err error) {
 		}
 		p.measured.add(r.Factor, r.Measured)
 		for _, run := range simulated.Runs {
-			p.predicted.add(r.Factor, result.BenchRuns{{P99: run.Values["p99"]}})
+			p.predicted.add(r.Factor, result.BenchRuns{{P99: run.Values[result.MetricKey{ID: metric.P99}]}})
 		}
 	}
 	return p, nil

@@ -9,6 +9,7 @@ import (
 	"strings"
 	"testing"
 
+	"hotslot/internal/metric"
 	"hotslot/internal/run/lab"
 	"hotslot/internal/scenario"
 	"hotslot/internal/search/capacity"
@@ -174,10 +175,12 @@ func sameCause(t *testing.T, what string, c *Case, r *result.Result, pairs []str
 // withinNoise checks that the main figures of one run are close to those of several seeds.
 func withinNoise(t *testing.T, what string, several, one *result.Strategy) {
 	t.Helper()
-	for _, name := range []string{"throughput", "p99", "errors.rate"} {
+	floors := map[metric.ID]float64{metric.Throughput: 0.1, metric.P99: 0.5, metric.ErrorsRate: 0.5}
+	for _, name := range []metric.ID{metric.Throughput, metric.P99, metric.ErrorsRate} {
+		key := result.MetricKey{ID: name}
 		figure := func(s *result.Strategy, m result.SeedMetrics) float64 {
-			value, ok := m.Values[name]
-			if !ok && name == "p99" { // most operations failed, so use the latency of the others
+			value, ok := m.Values[key]
+			if !ok && name == metric.P99 { // most operations failed, so use the latency of the others
 				return s.Latency.P99.Mean
 			}
 			return value
@@ -186,12 +189,12 @@ func withinNoise(t *testing.T, what string, several, one *result.Strategy) {
 		for _, m := range several.Runs {
 			low, high = min(low, figure(several, m)), max(high, figure(several, m))
 		}
-		if _, ok := several.Runs[0].Values[name]; !ok && name == "p99" { // Only the interval shows the spread.
+		if _, ok := several.Runs[0].Values[key]; !ok && name == metric.P99 { // Only the interval shows the spread.
 			low, high = several.Latency.P99.Low, several.Latency.P99.High
 		}
 		// Four seeds can be close together by chance, so the margin has a floor.
-		margin := max(4*(high-low), map[string]float64{"throughput": 0.1, "p99": 0.5, "errors.rate": 0.5}[name]*high)
-		if name == "errors.rate" && several.OverloadedSeeds > 0 { // a backlog just reaches a timeout, or not
+		margin := max(4*(high-low), floors[name]*high)
+		if name == metric.ErrorsRate && several.OverloadedSeeds > 0 { // a backlog just reaches a timeout, or not
 			margin = max(margin, 0.05)
 		}
 		if got := figure(one, one.Runs[0]); got < low-margin || got > high+margin {

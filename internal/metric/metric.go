@@ -91,15 +91,21 @@ func heading(title string) string {
 
 // define adds a row to the table.
 func define(row Info) ID {
-	id := ID{row.Name}
 	row.Group = lastHeading
 	row.Description = cmp.Or(row.Description, row.Label)
+	id := defineUnlisted(row)
 	all = append(all, id)
+	return id
+}
+
+// defineUnlisted adds a row that [All] and [Lookup] leave out, so that users cannot name it.
+func defineUnlisted(row Info) ID {
+	id := ID{row.Name}
 	rows[id] = &row
 	return id
 }
 
-// All returns the metrics in the order of the table.
+// All returns the metrics that users can name, in the order of the table.
 func All() []ID { return slices.Clone(all) }
 
 // About returns the metrics that have one of the given topics.
@@ -115,10 +121,10 @@ func Names(ids []ID) (names []string) {
 	return names
 }
 
-// Lookup returns the metric with the given name, and reports whether it is in the table.
+// Lookup returns the metric with the given name, and reports whether it is one of [All].
 func Lookup(name string) (ID, bool) {
 	id := ID{name}
-	return id, rows[id] != nil
+	return id, slices.Contains(all, id)
 }
 
 // Info returns the row of the metric, which the caller must not modify. A result from a later version may

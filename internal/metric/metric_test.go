@@ -48,3 +48,11 @@ func TestIDIsEncodedAsName(t *testing.T) {
 		t.Error("Lookup finds a metric that is not in the table")
 	}
 }
+
+func TestUnlistedMetricsAreHidden(t *testing.T) {
+	for _, id := range []ID{BusiestNode, LongestStall, LongestBusy} {
+		if _, ok := Lookup(id.String()); ok || slices.Contains(All(), id) {
+			t.Errorf("users can name %s", id)
+		}
+	}
+}

@@ -1006,3 +1006,10 @@ var (
 		Description: "failed requests of consumers, each followed by a pause of 1 s",
 	})
 )
+
+// Measurements that serve only to rank strategies. Each is the highest value of any node.
+var (
+	BusiestNode  = defineUnlisted(Info{Name: "busiest-node", Label: "CPU of the busiest node", Unit: Share})
+	LongestStall = defineUnlisted(Info{Name: "longest-stall", Label: "longest stall", Unit: Micros})
+	LongestBusy  = defineUnlisted(Info{Name: "longest-busy", Label: "longest busy period", Unit: Micros})
+)

@@ -25,10 +25,7 @@ func MetricUnit(id metric.ID, unit string) Unit {
 }
 
 // IndicatorUnit returns the display unit for an indicator.
-func IndicatorUnit(in result.Indicator) Unit {
-	id, _ := metric.Lookup(in.Metric)
-	return MetricUnit(id, in.Unit)
-}
+func IndicatorUnit(in result.Indicator) Unit { return MetricUnit(in.Metric.ID, in.Unit) }
 
 // MetricChange formats the size of m, as in "+12%".
 func MetricChange(m *result.MetricChange) string {

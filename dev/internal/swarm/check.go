@@ -175,8 +175,8 @@ func checkReports(r *result.Result) string {
 			return t.Caps(unbounded...)
 		})
 	}
-	if slices.Contains(metric.Names(unbounded), bare.Indicator.Metric) {
-		bare.Indicator.Metric = ""
+	if slices.Contains(unbounded, bare.Indicator.Metric.ID) {
+		bare.Indicator.Metric = result.MetricKey{}
 	}
 	var text, details strings.Builder
 	for name, err := range map[string]error{

@@ -561,17 +561,17 @@ func newDemand(l workloads.Load, w scenario.Workload, c *client.Config) client.W
 	return d
 }
 
-// comparedValues returns the metrics of one run by which strategies and versions are compared, keyed by their names in
-// a threshold. It leaves out those that the run did not measure or that its settings make meaningless, such as the
-// load on a database that no read can reach. See [result.SeedMetrics.Values].
-func (p *runSpec) comparedValues(m *collect.Run, workloads []result.Workload) map[string]float64 {
-	values := map[string]float64{}
+// comparedValues returns the metrics of one run by which strategies and versions are compared. It leaves out those
+// that the run did not measure or that its settings make meaningless, such as the load on a database that no read can
+// reach. See [result.SeedMetrics.Values].
+func (p *runSpec) comparedValues(m *collect.Run, workloads []result.Workload) map[result.MetricKey]float64 {
+	values := map[result.MetricKey]float64{}
 	for _, c := range result.ComparedQuantities(workloads) {
 		if c.Topic == metric.AboutOrigin && !p.strategy.Settings.MaySendGET() {
 			continue
 		}
 		if v := m.Value(c); text.Finite(v) && scenario.MissingSetting(c.Topic, &p.strategy.Settings) == "" {
-			values[c.String()] = v
+			values[c.Key()] = v
 		}
 	}
 	return values

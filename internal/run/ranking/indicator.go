@@ -10,98 +10,85 @@ import (
 	"hotslot/result"
 )
 
-// otherIndicators are the indicators that are not among the metrics of each run.
-var otherIndicators = map[string]struct {
-	name, unit string
-	value      func(*result.Strategy) float64
-}{
-	result.BusiestNode: {
-		"CPU of the busiest node",
-		"%",
-		highest(func(n result.Node) float64 { return n.Utilization }),
-	},
-	result.LongestStall: {"longest stall", "us", highest(func(n result.Node) float64 { return n.LongestUs })},
-	result.LongestBusy:  {"longest busy period", "us", highest(func(n result.Node) float64 { return n.LongestBusyUs })},
-
-	metric.FullResyncs.String(): {
-		metric.FullResyncs.Info().Label, "", func(s *result.Strategy) float64 { return s.FullResyncs },
-	},
-}
-
-// highest returns a function that gives the highest value of any node of a strategy.
-func highest(value func(result.Node) float64) func(*result.Strategy) float64 {
-	return func(s *result.Strategy) (most float64) {
-		for _, n := range s.Nodes {
-			most = max(most, value(n))
-		}
-		return most
-	}
-}
-
 // indicatorFor returns the measurement that goes with the leading finding of s.
 func indicatorFor(s *result.Strategy) result.Indicator {
-	in := result.Indicator{Strategy: s.Name, Metric: metricFor(s)}
-	if math.IsNaN(Measure(s, in.Metric)) {
-		in.Metric = metric.ErrorsRate.String()
+	key := result.MetricKey{ID: metricFor(s)}
+	if key.ID.Info().Topic == metric.AboutQueues {
+		key.Workload = s.Cause().Name(result.WorkloadRef)
 	}
-	if n, ok := otherIndicators[in.Metric]; ok {
-		in.Name, in.Unit = n.name, n.unit
+	if math.IsNaN(Measure(s, key)) {
+		key = result.MetricKey{ID: metric.ErrorsRate}
 	}
-	for _, q := range result.ComparedQuantities(s.Workloads) {
-		if info := q.Metric.Info(); q.String() == in.Metric {
-			in.Name, in.Unit, in.HigherIsBetter = q.ComparedLabel(), string(info.Unit), info.HigherIsBetter
-		}
-	}
-	return in
+	info := key.ID.Info()
+	return result.Indicator{Strategy: s.Name, Metric: key, Name: key.Quantity().ComparedLabel(),
+		Unit: string(info.Unit), HigherIsBetter: info.HigherIsBetter}
 }
 
 // metricFor returns the metric of the indicator for s.
-func metricFor(s *result.Strategy) string {
+func metricFor(s *result.Strategy) metric.ID {
 	cause := cmp.Or(s.Cause(), new(result.Diagnostic))
 	wait := cause.Values[result.Longest]
-	isBlocked := wait > 0 && Measure(s, result.LongestStall) >= wait/2 // by one piece of work, rather than many
+	isBlocked := wait > 0 && longestStall(s) >= wait/2 // by one piece of work, rather than many
 	isBrief := wait > 0 || cause.Period != result.Period{} && !cause.Period.Ongoing
 	own, hasOwn := diagnosis.Indicator(cause.Rule)
 	switch {
 	case s.Problem() == nil && s.IsClosedLoop(): // It saturates some resource by design.
-		return metric.Throughput.String()
+		return metric.Throughput
 	case hasOwn:
-		return own.String()
+		return own
 	case cause.Rule == rule.Burst, cause.Rule == rule.LongPipeline:
-		return result.LongestBusy
+		return metric.LongestBusy
 	case cause.Rule == rule.QueueBacklog:
-		selector := map[string]string{"workload": cause.Name(result.WorkloadRef)}
-		return result.Quantity{Metric: metric.QueueWaitP99, Selector: selector}.String()
+		return metric.QueueWaitP99
 	// A stall or a burst hardly shows in the mean utilization, so it is measured by its length.
 	case cause.Area == result.MainThread && isBlocked:
-		return result.LongestStall
+		return metric.LongestStall
 	case cause.Area == result.MainThread && isBrief:
-		return result.LongestBusy
+		return metric.LongestBusy
 	case cause.Area == result.MainThread:
-		return result.BusiestNode
+		return metric.BusiestNode
 	case cause.Area == result.NodeMemory:
-		return metric.MemoryUtilizationMax.String()
+		return metric.MemoryUtilizationMax
 	case cause.Area == result.Network:
-		return metric.NICBaselineLoadMax.String()
+		return metric.NICBaselineLoadMax
 	case s.Cost.LostWrites > 0:
-		return metric.LostWrites.String()
+		return metric.LostWrites
 	case s.Errors.Rate > 0:
-		return metric.ErrorsRate.String()
+		return metric.ErrorsRate
 	}
-	return metric.P99.String()
+	return metric.P99
 }
 
 // Measure returns the value in s of a [result.Indicator]'s metric, or NaN if some run has none.
-func Measure(s *result.Strategy, name string) (value float64) {
-	if n, ok := otherIndicators[name]; ok {
-		return n.value(s)
+func Measure(s *result.Strategy, key result.MetricKey) (value float64) {
+	switch key.ID { // These are not compared, so the runs do not have them.
+	case metric.BusiestNode:
+		return highest(s, func(n result.Node) float64 { return n.Utilization })
+	case metric.LongestStall:
+		return longestStall(s)
+	case metric.LongestBusy:
+		return highest(s, func(n result.Node) float64 { return n.LongestBusyUs })
+	case metric.FullResyncs:
+		return s.FullResyncs
 	}
 	for _, run := range s.Runs {
-		v, ok := run.Values[name]
+		v, ok := run.Values[key]
 		if !ok {
 			return math.NaN()
 		}
 		value += v
 	}
 	return value / float64(len(s.Runs))
+}
+
+func longestStall(s *result.Strategy) float64 {
+	return highest(s, func(n result.Node) float64 { return n.LongestUs })
+}
+
+// highest returns the highest value of any node of s.
+func highest(s *result.Strategy, value func(result.Node) float64) (most float64) {
+	for _, n := range s.Nodes {
+		most = max(most, value(n))
+	}
+	return most
 }

@@ -91,17 +91,21 @@ func TestPriceOutweighsMachines(t *testing.T) {
 }
 
 func TestIndicatorsExist(t *testing.T) {
-	indicators := map[result.Rule]string{rule.Burst: result.LongestBusy, rule.LongPipeline: result.LongestBusy}
+	indicators := map[result.Rule]metric.ID{rule.Burst: metric.LongestBusy, rule.LongPipeline: metric.LongestBusy}
 	for _, r := range diagnosis.All() {
 		if r.Indicator != (metric.ID{}) {
-			indicators[r.Name] = r.Indicator.String()
+			indicators[r.Name] = r.Indicator
 		}
+	}
+	values := map[result.MetricKey]float64{} // A run has only the compared metrics.
+	for _, id := range metric.Compared() {
+		values[result.MetricKey{ID: id}] = 1
 	}
 	for cause, want := range indicators {
 		s := healthy("s")
 		s.Diagnostics = []result.Diagnostic{{Rule: cause, Severity: result.Failing}}
-		s.Runs = []result.SeedMetrics{{Values: map[string]float64{want: 1}}}
-		if in := indicatorFor(&s); in.Metric != want || in.Name == "" {
+		s.Runs = []result.SeedMetrics{{Values: values}}
+		if in := indicatorFor(&s); in.Metric.ID != want || in.Name == "" {
 			t.Errorf("%s: got %+v, want a name for %s", cause, in, want)
 		}
 	}

@@ -244,7 +244,7 @@ var failoverMitigations = []mitigation{{
 		timeout, setting := p.FailureTimeout()
 		to := 5 * time.Second
 		delayed := slices.ContainsFunc(p.outcome.Runs, func(r result.SeedMetrics) bool {
-			return r.Values[metric.OutageLongest.String()] > 1e6*maxFailoverTime(timeout).Seconds()
+			return r.Values[result.MetricKey{ID: metric.OutageLongest}] > 1e6*maxFailoverTime(timeout).Seconds()
 		})
 		// A timeout below 5 s risks false failovers, so it takes an SLO that asks for one. If the outage outlasted a
 		// normal failover, the timeout is not what prolonged it.

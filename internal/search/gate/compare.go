@@ -79,7 +79,7 @@ func (k *comparer) strategy(old, cur *result.Strategy) result.StrategyChanges {
 	c := result.StrategyChanges{Name: cur.Name, Before: old, After: cur, Offered: [2]float64{old.Offered, cur.Offered},
 		NewFindings: k.findingsWithout(cur, old), ResolvedFindings: k.findingsWithout(old, cur)}
 	for _, q := range result.ComparedQuantities(cur.Workloads) {
-		m := k.metric(q, seedValues(old, q.String()), seedValues(cur, q.String()))
+		m := k.metric(q, seedValues(old, q.Key()), seedValues(cur, q.Key()))
 		if q.Topic == metric.AboutThroughput && m.Verdict != result.IsUnclear && followsLoad(old, cur) {
 			m.Verdict, m.WithinTolerance = result.FollowsOfferedLoad, true
 		}
@@ -198,10 +198,10 @@ func (k *comparer) pairsDiffer(scale metric.Scale, before, after []float64) bool
 	return mean.Low > 0 || mean.High < 0 || allRise || allFall
 }
 
-// seedValues returns the value of a quantity in each run of s, or nil if any run lacks it.
-func seedValues(s *result.Strategy, quantity string) (values []float64) {
+// seedValues returns the value of a metric in each run of s, or nil if any run lacks it.
+func seedValues(s *result.Strategy, key result.MetricKey) (values []float64) {
 	for _, run := range s.Runs {
-		v, ok := run.Values[quantity]
+		v, ok := run.Values[key]
 		if !ok {
 			return nil
 		}

@@ -51,10 +51,12 @@ func changeIn(c *result.Changes, metric string) result.MetricChange {
 }
 
 // resultWith returns a result in which a metric has the given values for consecutive seeds.
-func resultWith(metric string, firstSeed uint64, values ...float64) *result.Result {
+func resultWith(name string, firstSeed uint64, values ...float64) *result.Result {
+	var key result.MetricKey
+	_ = key.UnmarshalText([]byte(name)) // accepts any text
 	r := &result.Result{Strategies: make([]result.Strategy, 1)}
 	for i, v := range values {
-		run := result.SeedMetrics{Seed: firstSeed + uint64(i), Values: map[string]float64{metric: v}}
+		run := result.SeedMetrics{Seed: firstSeed + uint64(i), Values: map[result.MetricKey]float64{key: v}}
 		r.Seeds = append(r.Seeds, run.Seed)
 		r.Strategies[0].Runs = append(r.Strategies[0].Runs, run)
 	}
