@@ -374,6 +374,12 @@ func (c Command) Example() (Example, bool) { return commands[c].example, command
 // "any", or "" if c does not work on a value.
 func (c Command) ValueType() string { return commands[c].valueType }
 
+// IsRanged reports whether c reads as many elements as its arguments ask for, as LRANGE does.
+func (c Command) IsRanged() bool { return c.Complexity() == Ranged }
+
+// Trims reports whether c can limit the length of a collection, as LTRIM and XADD do.
+func (c Command) Trims() bool { return c.Complexity() == Trimming }
+
 // TakesCount reports whether a workload can choose the count of c; see [Op.Count].
 func (c Command) TakesCount() bool {
 	return c.Complexity() == PerElement || c.Complexity() == Ranged || c.Complexity() == Trimming && !c.Adds()
@@ -437,6 +443,12 @@ var commandsByName = func() map[string]Command {
 func ParseCommand(name string) (Command, bool) {
 	c, ok := commandsByName[strings.ToLower(name)]
 	return c, ok
+}
+
+// Is reports whether the named command is built in and has the given property.
+func Is(name string, property func(Command) bool) bool {
+	c, isBuiltIn := ParseCommand(name)
+	return isBuiltIn && property(c)
 }
 
 // Names returns all names that [ParseCommand] accepts, in lowercase and sorted.

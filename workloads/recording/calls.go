@@ -53,6 +53,22 @@ func (c *Call) RemovesTTL() bool {
 	return c.Persists || c.Command.Overwrites() && c.TTL == 0 && !c.KeepsTTL
 }
 
+// Values returns the number of values that c sends for each key, which share its ValueBytes. It needs c.Command.
+func (c *Call) Values() int {
+	if c.Command.Complexity() == wire.PerElement && (c.Command.Adds() || c.Command.CarriesValues()) {
+		return max(1, int(c.Count))
+	}
+	return 1
+}
+
+// LengthLimit returns the length to which c trims a collection, or 0 if it names none. It needs c.Command.
+func (c *Call) LengthLimit() int {
+	if !c.Command.Trims() || c.Count == wire.All {
+		return 0
+	}
+	return int(c.Count)
+}
+
 // Flushes reports whether c erases a whole database.
 func (c *Call) Flushes() bool { return c.Name == "flushall" || c.Name == "flushdb" }
 

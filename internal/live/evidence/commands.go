@@ -53,18 +53,12 @@ var containerCommands = strings.Fields(`acl client cluster command commandlog co
 // FormatCommand returns a command as users type it, turning "cluster|slots" into "CLUSTER SLOTS".
 func FormatCommand(name string) string { return strings.ToUpper(strings.ReplaceAll(name, "|", " ")) }
 
-// CommandIs reports whether the named command is built in and has the given property.
-func CommandIs(name string, property func(wire.Command) bool) bool {
-	c, builtIn := wire.ParseCommand(name)
-	return builtIn && property(c)
-}
-
 // IsScript reports whether the named command runs a Lua script or function.
-func IsScript(name string) bool { return CommandIs(name, wire.Command.IsLua) }
+func IsScript(name string) bool { return wire.Is(name, wire.Command.IsLua) }
 
 // ReadsCollection reports whether the named command can return a whole collection.
 func ReadsCollection(name string) bool {
-	return CommandIs(name, func(c wire.Command) bool {
+	return wire.Is(name, func(c wire.Command) bool {
 		return c.ReadsAll() || c.Complexity() == wire.Ranged && c.ReturnsValues() && c.ValueType() != "hash"
 	})
 }
@@ -100,7 +94,7 @@ func Sum(rates map[string]float64) (all float64) {
 }
 
 // IsBuiltIn reports whether the simulator knows the named command.
-func IsBuiltIn(name string) bool { return CommandIs(name, func(wire.Command) bool { return true }) }
+func IsBuiltIn(name string) bool { return wire.Is(name, func(wire.Command) bool { return true }) }
 
 // plainCommand matches the names of built-in and module commands.
 var plainCommand = regexp.MustCompile(`^([a-z_-]{1,20}:?|[a-z_]{1,10}[.|][\w-]{1,24})$`)

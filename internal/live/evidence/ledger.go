@@ -136,7 +136,7 @@ func (e *Evidence) classify(n *Node, perScript map[string]float64) {
 	}
 	for _, name := range l.Names() {
 		switch c := l.Calls[name]; {
-		case n.Replica && (Writes(name) || CommandIs(name, wire.Command.Publishes)):
+		case n.Replica && (Writes(name) || wire.Is(name, wire.Command.Publishes)):
 			l.move(name, 1, Replication)
 		case recorded(name):
 		case c.Mean() >= BlockingUsec && c.Calls < MinSlowRate && l.Period != Untimed:
@@ -209,7 +209,7 @@ func (l *Load) inferScriptCalls(perScript map[string]float64) {
 		times := math.Round(c.Calls / scripts.Calls)
 		exact := math.Abs(c.Calls-times*scripts.Calls)*l.Seconds < 1.5 && scripts.Calls*l.Seconds > MinCalls
 		switch {
-		case IsScript(name) || CommandIs(name, wire.Command.Blocks) || c.Usec > scripts.Usec:
+		case IsScript(name) || wire.Is(name, wire.Command.Blocks) || c.Usec > scripts.Usec:
 		case exact && times >= 1 && times <= 3:
 			l.move(name, 1, InScript)
 			unspent -= c.Usec

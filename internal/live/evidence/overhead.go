@@ -96,7 +96,7 @@ func (l *Load) Slowness() float64 {
 	fastest := 0.0
 	for _, c := range l.Entries() {
 		if c.Usec > 0 && c.Calls.Calls > l.Rate()/100 && IsApplicationCommand(c.Name) &&
-			CommandIs(c.Name, func(c wire.Command) bool { return c.Complexity() == wire.Constant }) {
+			wire.Is(c.Name, func(c wire.Command) bool { return c.Complexity() == wire.Constant }) {
 			fastest = min(c.Mean(), cmp.Or(fastest, math.Inf(1)))
 		}
 	}

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"hotslot/sim/slots"
+	"hotslot/sim/wire"
 	"hotslot/workloads/recording"
 )
 
@@ -35,7 +36,7 @@ type Call struct {
 	Keys      []string      // real names, which must not be written to any file
 	At        time.Duration // timestamp
 	Rate      float64       // ops/s that the call stands for; inside a script, calls per run of the script
-	Bytes     float64       // size of each value; 0 if unknown
+	Bytes     float64       // size of each value or element; 0 if unknown
 	Count     uint32        // elements that it reads, adds or keeps; see [wire.Op.Count]
 	TTL       time.Duration // 0 unless it sets one
 	Pipelined bool          // whether it followed another call too closely for a reply to arrive in between
@@ -105,6 +106,9 @@ func (r *reader) parseRecordedLine(line []byte) error {
 func (t *Recording) add(l recording.Line) {
 	const pipelineGap = 20 * time.Microsecond
 	c := Call{Name: commandName(l.Name), At: l.At, Rate: 1, Bytes: float64(l.ValueBytes), Count: l.Count}
+	if command, isBuiltIn := wire.ParseCommand(c.Name); isBuiltIn {
+		c.Bytes /= float64((&recording.Call{Command: command, Count: c.Count}).Values())
+	}
 	if l.TTL < math.MaxInt64 { // MaxInt64 means PERSIST
 		c.TTL = l.TTL
 	}

@@ -3,12 +3,14 @@ package importer
 import (
 	"fmt"
 	"math"
+	"math/rand/v2"
 	"reflect"
 	"slices"
 	"strings"
 	"testing"
 
 	"hotslot/internal/scenario"
+	"hotslot/internal/testutil/tier"
 	"hotslot/workloads"
 	"hotslot/workloads/recording"
 )
@@ -16,7 +18,6 @@ import (
 // The same captured traffic gives the same model, whether it is imported or recorded as an application's test.
 // Every key is used several times, so that the importer's estimates are exact.
 func TestSameModelAsApplication(t *testing.T) {
-	const requests, users = 2400, 800
 	for name, tt := range map[string]struct {
 		request  string // commands, separated by ";" or, within a pipeline, by "&"; # is the user
 		patterns string
@@ -39,6 +40,23 @@ func TestSameModelAsApplication(t *testing.T) {
 			`"lock:*" = { count = 800 }, "feed:*" = { count = 800, elements = 50 }`,
 			[]string{"feed-evalsha", "lock", "lock-evalsha"},
 		},
+		"script on two patterns": {
+			`evalsha ab 2 q:{#}:wait q:{#}:meta; lua lpush q:{#}:wait v; lua hset q:{#}:meta f value ex tra`,
+			`"q:{*}:meta" = { count = 800 }`,
+			[]string{"q-meta-evalsha"},
+		},
+		"unused and undeclared keys": {
+			`evalsha ab 3 a:{#}:1 a:{#}:2 a:{#}:3; lua get a:{#}:1; lua get a:{#}:2; ` +
+				`evalsha cd 1 q:{#}:wait; lua hset q:{#}:job f v`,
+			`"a:{*}:*" = { count = 1600 }, "q:{*}:job" = { count = 800 }`,
+			[]string{"a-evalsha", "q-job-evalsha"},
+		},
+		"counts": {
+			`sadd s:# a b c d; hset h:# a 1 b 2 c 3; lpop l:# 20; eval x 1 e:#; lua incr e:#`,
+			`"s:*" = { count = 800 }, "h:*" = { count = 800 }, "l:*" = { count = 800, elements = 50 }, ` +
+				`"e:*" = { count = 800 }`,
+			[]string{"e-evalsha", "h", "l", "s"},
+		},
 		"pipelines": {
 			`xadd events:# maxlen 50 * a bc & xrange events:# - + count 5 & xlen events:#; ` +
 				`xlen events:# & xlen events:# & set session:# abc`,
@@ -47,25 +65,7 @@ func TestSameModelAsApplication(t *testing.T) {
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
-			lines, trips := capture(tt.request, requests, users)
-			imported, err := draftOf(t, strings.Join(lines, "\n")).Scenario()
-			if err != nil {
-				t.Fatal(err)
-			}
-			var transcript recording.Transcript
-			for _, line := range lines {
-				if err := transcript.Add([]byte(line)); err != nil {
-					t.Fatal(err)
-				}
-			}
-			transcript.AssignRoundTrips(trips, 0)
-			recorded, err := scenario.Parse("app.toml", fmt.Appendf(nil, `workload.test = { kind = "application", `+
-				`file = "test.csv", requests = %d, request_rate = "100/s", patterns = { %s } }`, requests, tt.patterns),
-				scenario.Options{Recordings: map[string][]byte{"test.csv": recording.EncodeCSV(transcript.Calls)}})
-			if err != nil {
-				t.Fatal(err)
-			}
-			a, b := modelOf(imported), modelOf(recorded)
+			a, b := bothModels(t, tt.request, tt.patterns)
 			if len(a) != len(tt.want) || len(b) != len(tt.want) {
 				t.Fatalf("want the workloads %v, got\n%+v\n%+v", tt.want, a, b)
 			}
@@ -78,6 +78,136 @@ func TestSameModelAsApplication(t *testing.T) {
 	}
 }
 
+// A rare script with many keys stalls a node, so it keeps its size.
+func TestRareLargeScript(t *testing.T) {
+	large := "evalsha cd 300"
+	for i := range 300 {
+		large += fmt.Sprint(" q:{#}:", i)
+	}
+	lines, _ := capture(`evalsha ab 1 q:{#}:1`, 1000, 500)
+	rare, _ := capture(large, 10, 10)
+	got := draftOf(t, strings.Join(slices.Sorted(slices.Values(append(lines, rare...))), "\n")).Workloads
+	if len(got) != 2 || got[0].Size != 1 || got[1].Size != 300 {
+		t.Errorf("got %+v", got)
+	}
+}
+
+// The recorded bytes of a command are divided among its elements.
+func TestElementsAreCountedOnce(t *testing.T) {
+	lines, _ := capture(`sadd s:# aaaaa bbbbb ccccc ddddd`, 200, 100)
+	s, err := draftOf(t, strings.Join(lines, "\n")).Scenario()
+	if err != nil {
+		t.Fatal(err)
+	}
+	if w := s.Strategies[0].Settings.Workloads[0]; w.Counts["sadd"] != 4 || w.ValueSize != 5 || w.StoredSize != 20 {
+		t.Errorf("got %v, with %d bytes in each element and %d in a key", w.Counts, w.ValueSize, w.StoredSize)
+	}
+}
+
+// Random traffic gives the same model too. It stays clear of the differences that package compiler lists: the load is
+// even, and the application declares the sizes that the importer can see.
+func TestSameModelForRandomTraffic(t *testing.T) {
+	for seed := range tier.Pick(t, 2, 10) {
+		request, patterns := randomRequest(rand.New(rand.NewPCG(uint64(seed), 0)))
+		if a, b := bothModels(t, request, patterns); !reflect.DeepEqual(a, b) {
+			t.Errorf("seed %d: %s\nimported %+v\nrecorded %+v", seed, request, a, b)
+		}
+	}
+}
+
+// randomRequest returns a request on a few families of keys, and the declarations of their patterns.
+func randomRequest(r *rand.Rand) (request, patterns string) {
+	// K is a key, and L another one with the same tag and pattern. O has the same tag but another pattern.
+	// N is a count, E a TTL, and V one or more elements.
+	types := [][]string{
+		{"get K", "set K abc", "set K abcde ex E", "setex K E abc", "set K abc nx px E000", "incr K", "getex K ex E"},
+		{"hget K f", "hset K V V", "hmget K V", "hgetall K", "hincrby K f 1", "hdel K V"},
+		{"lpush K V", "rpop K", "lpop K N", "lrange K 0 N", "ltrim K 0 N", "llen K"},
+		{"sadd K V", "srem K V", "sismember K a", "smembers K", "spop K N"},
+		{"zadd K 1 a 2 b", "zrange K 0 N", "zscore K a", "zrem K V", "zrangebyscore K 0 9 limit 0 N", "zpopmin K N"},
+		{"xadd K * a b", "xadd K maxlen N * a b", "xrange K - + count N", "xtrim K maxlen N", "xlen K"},
+		{"pfadd K V", "pfcount K"},
+	}
+	pick := func(all ...string) string { return all[r.IntN(len(all))] }
+	var commands, declared []string
+	for _, name := range []string{"cart", "feed", "lock"}[:1+r.IntN(3)] {
+		kind := r.IntN(len(types))
+		single := func() string {
+			return strings.NewReplacer("N", fmt.Sprint(1+r.IntN(40)), "E", pick("1", "60", "3600"),
+				"V", pick("a", "a bc", "a b c d e")).Replace(pick(append(types[kind], "expire K E", "exists K")...))
+		}
+		several := func(separator string) string {
+			all := []string{single()}
+			for range r.IntN(3) {
+				all = append(all, single())
+			}
+			return strings.Join(all, separator)
+		}
+		script := func(keys string) string {
+			return pick("eval", "evalsha", "fcall") + " ab " + keys + "; lua " + several("; lua ")
+		}
+		uses := []string{
+			several(
+				"; ",
+			),
+			several(" & "),
+			"multi & " + several(" & ") + " & exec",
+			script("1 K"),
+			"expire K 0",
+			"del K",
+		}
+		key, count := name+pick(":#", ":#:data", ":{#}", ":{#}:data", ":{#}:1"), users
+		switch {
+		case strings.HasSuffix(key, ":1"):
+			count *= 2
+			commands = append(commands, pick("exists K L", "unlink K L", script("2 K L")+"; lua exists L"))
+			if kind == 0 {
+				uses = append(uses, "mget K L", "mset K abc L abc")
+			}
+		case strings.Contains(key, "{"):
+			// The script does more work on K, whichever key it names first.
+			commands = append(commands, script(pick("2 O K", "2 K O"))+"; lua "+single()+"; lua "+
+				pick("incr O", "expire O 5", "hset O f v"))
+			uses = append(uses, "copy K O")
+		}
+		commands = append(commands, pick(uses...), pick(uses...))
+		keys := strings.NewReplacer("K", key, "L", name+":{#}:2", "O", name+":{#}:meta")
+		for i, c := range commands {
+			commands[i] = keys.Replace(c)
+		}
+		declared = append(declared, fmt.Sprintf("%q = { count = %d, elements = 100 }",
+			strings.NewReplacer("#", "*", ":1", ":*").Replace(key), count))
+	}
+	return strings.Join(commands, "; "), strings.Join(declared, ", ")
+}
+
+// Each of the users makes two requests.
+const requests, users = 1600, 800
+
+// bothModels captures the given request, and returns the model of its import and that of an application.
+func bothModels(t *testing.T, request, patterns string) (a, b []model) {
+	t.Helper()
+	lines, trips := capture(request, requests, users)
+	imported, err := draftOf(t, strings.Join(lines, "\n")).Scenario()
+	if err != nil {
+		t.Fatal(err)
+	}
+	var transcript recording.Transcript
+	for _, line := range lines {
+		if err := transcript.Add([]byte(line)); err != nil {
+			t.Fatal(err)
+		}
+	}
+	transcript.AssignRoundTrips(trips, 0)
+	recorded, err := scenario.Parse("app.toml", fmt.Appendf(nil, `workload.test = { kind = "application", `+
+		`file = "test.csv", requests = %d, request_rate = "100/s", patterns = { %s } }`, requests, patterns),
+		scenario.Options{Recordings: map[string][]byte{"test.csv": recording.EncodeCSV(transcript.Calls)}})
+	if err != nil {
+		t.Fatal(err)
+	}
+	return modelOf(imported), modelOf(recorded)
+}
+
 // capture returns the MONITOR output of 100 requests per second, and its number of round trips.
 func capture(request string, requests, users int) (lines []string, trips int) {
 	for i := range requests {
@@ -88,7 +218,7 @@ func capture(request string, requests, users int) (lines []string, trips int) {
 			if inScript {
 				client = "lua"
 			} else {
-				usec += 1000
+				usec += 300
 				trips++
 			}
 			for command := range strings.SplitSeq(pipeline, " & ") {

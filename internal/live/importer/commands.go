@@ -7,16 +7,6 @@ import (
 	"hotslot/sim/wire"
 )
 
-// isRange reports whether the named command reads as many elements as its arguments ask for.
-func isRange(name string) bool {
-	return evidence.CommandIs(name, func(c wire.Command) bool { return c.Complexity() == wire.Ranged })
-}
-
-// isTrim reports whether the named command can limit the length of a collection.
-func isTrim(name string) bool {
-	return evidence.CommandIs(name, func(c wire.Command) bool { return c.Complexity() == wire.Trimming })
-}
-
 // declareCommands returns the name in the scenario for each command in all
 // that is not built in. The commands that take the most time keep their own names.
 func (d *Draft) declareCommands(all traffic) map[string]string {

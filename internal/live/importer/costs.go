@@ -184,7 +184,7 @@ func (d *Draft) setExecutionTimes(c *Costs) {
 				c.copyNanos = max(c.copyNanos, 1000*(usec-small)*d.Calls[name].Calls/bytes)
 				usec = small
 			}
-			for as, share := range w.SimulatedAs(name) {
+			for as, share := range w.SimulatedAs[name] {
 				all[as] = all[as].Plus(evidence.Calls{Calls: rate * share, Usec: rate * share * usec * c.scale(name)})
 			}
 		}
@@ -230,7 +230,7 @@ func extractPerKeyTime(usec map[string]float64, work []Workload) (key float64) {
 // modeledUsec returns the execution time in microseconds that the scenario gives to
 // the named command of w.
 func (d *Draft) modeledUsec(w *Workload, name string) float64 {
-	usec := d.Costs.Commands[evidence.SortedByValue(w.SimulatedAs(name))[0]] + d.Costs.Key*float64(w.Size-1)
+	usec := d.Costs.Commands[evidence.SortedByValue(w.SimulatedAs[name])[0]] + d.Costs.Key*float64(w.Size-1)
 	if slices.Contains(w.FullReads, name) {
 		usec += d.Costs.Element * float64(w.Elements)
 	}
@@ -251,7 +251,7 @@ func fullReadRate(work []Workload, name string) (calls float64) {
 // bigBytes returns the bytes per second of the big values that the named command reads.
 func bigBytes(work []Workload, name string) (bytes float64) {
 	for _, w := range work {
-		if w.ValueSize >= bigValueBytes && evidence.CommandIs(name, wire.Command.ReturnsValues) {
+		if w.ValueSize >= bigValueBytes && wire.Is(name, wire.Command.ReturnsValues) {
 			bytes += w.Calls[name] * w.ValueSize * float64(w.Size)
 		}
 	}

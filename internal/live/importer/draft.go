@@ -18,6 +18,7 @@ import (
 	"hotslot/sim/cost"
 	"hotslot/sim/slots"
 	"hotslot/sim/versions"
+	"hotslot/sim/wire"
 )
 
 // Options configure [NewDraft].
@@ -430,7 +431,8 @@ func (d *Draft) writeCommandTimes(p *document) {
 			path, usec = writes, cmp.Or(usec, evidence.DefaultCommandUsec)
 		case !evidence.IsBuiltIn(name):
 			path, usec = reads, cmp.Or(usec, evidence.DefaultCommandUsec)
-		case usec == 0 || evidence.IsScript(name) || isRange(name) && fullReadRate(d.Workloads, name) > 0:
+		case usec == 0 || evidence.IsScript(name),
+			wire.Is(name, wire.Command.IsRanged) && fullReadRate(d.Workloads, name) > 0:
 			continue // the time is unknown, or given by script_time, or by the number of elements
 		}
 		times[path] = times[path].Set(patch.Key(name), d.costOf(usec))

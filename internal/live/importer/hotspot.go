@@ -39,7 +39,7 @@ func (d *Draft) place(all traffic) {
 		if c.sizeBasis != Measured { // An estimate follows from the placement.
 			return 0
 		}
-		return c.Bytes * float64(len(c.Keys))
+		return c.Bytes * max(float64(len(c.Keys)), valuesWritten(c))
 	}
 	rate, usec := all.rate(), max(all.perSecond(usecOf), 1)
 	bytes := max(all.perSecond(transferred), defaultValueBytes*rate)

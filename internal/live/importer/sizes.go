@@ -8,8 +8,10 @@ import (
 	"unicode"
 
 	"hotslot/internal/live/evidence"
+	"hotslot/internal/scenario/compiler"
 	"hotslot/internal/text"
 	"hotslot/sim/wire"
+	"hotslot/workloads"
 )
 
 const (
@@ -30,36 +32,27 @@ func isLargeRead(name string, usec float64) bool {
 	return evidence.ReadsCollection(name) && usec >= slowReadUsec
 }
 
-// elements returns the number of elements that c asks for, or 0 if it is unknown. The size of a range is
-// limited, since a collection may have fewer elements.
+// elements returns the number of elements that c visits in each key. A whole collection counts as one.
 func elements(c *call) float64 {
-	const maxRange = 100
-	switch {
-	case c.Count == wire.All:
-		return 0
-	case isRange(c.Name):
-		return min(float64(c.Count), maxRange)
-	}
-	return float64(c.Count)
+	return float64(compiler.ElementsOf(asRecorded(&c.Call), workloads.Pattern{}))
 }
 
 // valuesRead returns the number of values in the reply to c. A whole collection counts as one.
 func valuesRead(c *call) float64 {
 	switch {
-	case isRange(c.Name):
-		return max(1, elements(c))
-	case evidence.CommandIs(c.Name, wire.Command.ReturnsValues) && !isScript(c),
+	case wire.Is(c.Name, wire.Command.IsRanged),
+		wire.Is(c.Name, wire.Command.ReturnsValues) && !isScript(c),
 		!evidence.IsBuiltIn(c.Name) && !evidence.Writes(c.Name):
-		return float64(max(1, len(c.Keys)))
+		return float64(max(1, len(c.Keys))) * elements(c)
 	}
 	return 0
 }
 
 // valuesWritten returns the number of values in the request c.
 func valuesWritten(c *call) float64 {
-	if evidence.CommandIs(c.Name, wire.Command.SendsValues) && !isScript(c) ||
+	if wire.Is(c.Name, wire.Command.SendsValues) && !isScript(c) ||
 		!evidence.IsBuiltIn(c.Name) && evidence.Writes(c.Name) {
-		return float64(max(1, len(c.Keys)))
+		return float64(max(1, len(c.Keys))) * elements(c)
 	}
 	return 0
 }
@@ -175,9 +168,10 @@ func (d *Draft) setSizes(w *Workload, sent traffic) {
 	const elementUsec, maxElements = 0.13, 10_000_000 // HGETALL on Redis 7.0.15
 	bytes, values, measured := 0.0, 0.0, 0.0
 	w.StoredSize, w.requested = 0, map[string]float64{}
-	for _, same := range groupBy(append(sent.scripted(), sent...), byName) {
+	executed := append(sent.scripted(), sent...)
+	for _, same := range groupBy(executed, byName) {
 		name, usec := same[0].Name, same.mean(usecOf)
-		w.requested[name] = same.mean(elements)
+		w.requested[name] = same.where(func(c *call) bool { return c.Count > 0 && c.Count != wire.All }).mean(elements)
 		command, _ := wire.ParseCommand(name)
 		if d.isBig(w.realKey) && d.medianUsec(name) > 0 {
 			usec = d.outlierUsec(name, same.rate())
@@ -197,7 +191,7 @@ func (d *Draft) setSizes(w *Workload, sent traffic) {
 			continue
 		}
 		for _, c := range same {
-			if n := c.Rate * max(1, valuesRead(c)); c.Bytes > 0 {
+			if n := c.Rate * max(elements(c), valuesRead(c)); c.Bytes > 0 {
 				bytes += n * c.Bytes
 				values += n
 				if c.sizeBasis == Measured {
@@ -206,6 +200,9 @@ func (d *Draft) setSizes(w *Workload, sent traffic) {
 			}
 		}
 	}
+	// A key holds at least the elements that one command writes.
+	written := executed.where(func(c *call) bool { return valuesWritten(c) > 0 && elements(c) > 1 })
+	w.StoredSize = cmp.Or(w.StoredSize, min(written.mean(bytesOf)*written.mean(elements), maxValueBytes))
 	w.ValueSize, w.sizeBasis = min(bytes/cmp.Or(values, 1), maxValueBytes), Estimated
 	if w.Elements > 0 {
 		w.ValueSize = max(1, w.StoredSize/float64(w.Elements)-replyOverhead)

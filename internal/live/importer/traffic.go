@@ -3,11 +3,12 @@ package importer
 import (
 	"cmp"
 	"slices"
-	"strings"
 
 	"hotslot/internal/live/evidence"
 	"hotslot/internal/scenario/compiler"
 	"hotslot/sim/wire"
+	"hotslot/workloads"
+	"hotslot/workloads/recording"
 )
 
 // A call is a part of the load: a recorded command, or the calls of one command that a node counted.
@@ -21,7 +22,7 @@ type call struct {
 	trip   int            // see [compiler.Call.Trip]
 
 	keys      *keyEvidence // of its family; nil if that has no keys of its own
-	pattern   string       // of the first key
+	pattern   string       // of the first key, which is its [compiler.Anchor]
 	placement placement
 	isBig     bool  // whether a source shows that its key is big
 	isHot     bool  // whether its slot has at least hotShare of the load
@@ -115,14 +116,28 @@ func (t traffic) scripted() (all traffic) {
 	return all
 }
 
-// isBatch reports whether c is a script or a command like MGET, and has several keys or is among such
-// scripts. The first key of any other command, such as LMOVE or a script without a hash tag, stands for all.
-func (c *call) isBatch() bool {
-	tagged := strings.Contains(c.pattern, "{")
-	return c.placement == inTag && isScript(c) ||
-		len(c.Keys) > 1 && evidence.CommandIs(c.Name, func(c wire.Command) bool {
-			return c.IsLua() && tagged || compiler.IsBatchable(c)
-		})
+func (c *call) isBatch() bool { return len(c.Keys) > 1 && compiler.IsBatchable(c.Name, c.pattern) }
+
+// asRecorded returns c as it would be in the recording of a test.
+func asRecorded(c *evidence.Call) recording.Call {
+	command, isBuiltIn := wire.ParseCommand(c.Name)
+	if !isBuiltIn {
+		command = wire.Custom(wire.ReadOp, 0)
+	}
+	r := recording.Call{Name: c.Name, Command: command, Keys: c.Keys, Count: c.Count, TTL: c.TTL}
+	r.ValueBytes = int(c.Bytes) * r.Values()
+	return r
+}
+
+// steps returns the commands of the script of c that a scenario can have. It does not declare the unknown commands that
+// only scripts call, and the measured time of the script includes them.
+func (c *call) steps() (steps []recording.Call, rates []float64) {
+	for _, inner := range c.Script {
+		if wire.Is(inner.Name, workloads.IsScriptable) {
+			steps, rates = append(steps, asRecorded(&inner)), append(rates, inner.Rate)
+		}
+	}
+	return steps, rates
 }
 
 // recordedTraffic returns the calls in the recordings.

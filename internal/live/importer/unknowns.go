@@ -205,7 +205,7 @@ func (d *Draft) assessOthers() (all []Assessment) {
 func (d *Draft) sends(property func(wire.Command) bool) bool {
 	return !d.IsLoadGuessed() &&
 		slices.ContainsFunc(evidence.SortedByValue(d.OfferedRates()),
-			func(name string) bool { return evidence.CommandIs(name, property) })
+			func(name string) bool { return wire.Is(name, property) })
 }
 
 // largeBytes is the mean size of a request and its reply from which bytes cost more than commands.

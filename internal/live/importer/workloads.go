@@ -1,6 +1,7 @@
 package importer
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"math"
@@ -23,7 +24,7 @@ type Workload struct {
 	FullReads []string // commands that read a big collection in full
 
 	sizeBasis Basis              // of ValueSize
-	requested map[string]float64 // mean number of elements that each command asks for, adds or keeps; 0 if unknown
+	requested map[string]float64 // mean number of elements that each command asks for; 0 if it names none
 }
 
 // keyEvidence holds what the sources show about the keys of a family, beyond what a scenario says.
@@ -58,13 +59,17 @@ func (w *Workload) firstSlot() int { return int(slots.Of(w.Keys[0])) }
 
 // measureTraffic returns all calls that the sources show, with their patterns, placements and sizes. It
 // returns a placeholder if there are none.
-func (d *Draft) measureTraffic() traffic {
-	all := append(d.recordedTraffic(), d.countedTraffic()...)
+func (d *Draft) measureTraffic() (all traffic, lookUp compiler.Catalog) {
+	all = append(d.recordedTraffic(), d.countedTraffic()...)
 	if len(all) == 0 {
 		d.hasNoCalls = true
 		all = traffic{{Call: evidence.Call{Name: "get", Rate: 9}}, {Call: evidence.Call{Name: "set", Rate: 1}}}
 	}
 	d.names = newNamer(all, d.Options)
+	lookUp = d.catalog(all)
+	for _, c := range all.where(hasKeys) {
+		c.anchor(lookUp)
+	}
 	d.names.joinSeries(all)
 	for _, c := range all.where(hasKeys) {
 		c.pattern = d.names.pattern(c.Keys[0])
@@ -81,20 +86,43 @@ func (d *Draft) measureTraffic() traffic {
 		d.place(all)
 	}
 	d.findBusySlots(all)
-	return all
+	return all, lookUp
+}
+
+// catalog returns the pattern of each key, with the mean size of the values that the calls write to that pattern.
+func (d *Draft) catalog(all traffic) compiler.Catalog {
+	sizes := map[string]int64{}
+	patternOf := func(c *call) string { return d.names.pattern(c.Keys[0]) }
+	for _, similar := range groupBy(append(all.scripted(), all...).where(hasKeys), patternOf) {
+		sizes[patternOf(similar[0])] = int64(math.Round(similar.mean(bytesOf)))
+	}
+	return func(key string) (string, workloads.Pattern) {
+		pattern := d.names.pattern(key)
+		return pattern, workloads.Pattern{ValueSize: cmp.Or(sizes[pattern], defaultValueBytes)}
+	}
+}
+
+// anchor makes the key that stands for c its first. If a script has not declared that key, it replaces the first.
+func (c *call) anchor(lookUp compiler.Catalog) {
+	steps, _ := c.steps()
+	if key := compiler.Anchor(asRecorded(&c.Call), steps, lookUp); key != "" && key != c.Keys[0] {
+		c.Keys = slices.Clone(c.Keys) // The evidence shares them.
+		c.Keys[max(0, slices.Index(c.Keys, key))] = c.Keys[0]
+		c.Keys[0] = key
+	}
 }
 
 // buildWorkloads sets d.Workloads. The last one may stand for all rare, unknown and idle keys.
 func (d *Draft) buildWorkloads() {
 	const limit, minWeight = 29, 0.001 // A scenario can have 32 workloads, and users may add some.
-	all := d.measureTraffic()
+	all, lookUp := d.measureTraffic()
 	d.declared = d.declareCommands(all)
 	origins := map[*compiler.Call]*call{}
 	var families []compiler.Family
 	var unplaced []*compiler.Call
 	for _, family := range d.families(all) {
 		markBursts(family)
-		calls := d.weigh(family)
+		calls := d.weigh(family, lookUp)
 		for i, c := range calls {
 			origins[c] = family[i]
 		}
@@ -144,38 +172,27 @@ func (d *Draft) buildWorkloads() {
 
 func isPlaced(c *call) bool { return c.placement != spread }
 
-// weigh describes each of the calls in t for the compiler.
-func (d *Draft) weigh(t traffic) (all []*compiler.Call) {
+// weigh describes each of the calls of a family for the compiler.
+func (d *Draft) weigh(family traffic, lookUp compiler.Catalog) (all []*compiler.Call) {
+	if family[0].placement == inTag { // The family has all the keys that its scripts use, whatever their patterns.
+		lookUp = func(string) (string, workloads.Pattern) { return "", workloads.Pattern{} }
+	}
 	nodes := map[*evidence.Node]int{}
-	for _, c := range t {
+	for _, c := range family {
 		if nodes[c.node] == 0 {
 			nodes[c.node] = len(nodes) + 1
 		}
-		weighed := d.describeCall(c)
-		weighed.Weight, weighed.Usec, weighed.Trip, weighed.Node = c.weight, c.usec, c.trip, nodes[c.node]
-		if !c.isBatch() {
-			weighed.Bursts = c.bursts
+		steps, rates := c.steps()
+		w := compiler.NewCall(asRecorded(&c.Call), steps, lookUp)
+		w.Name, w.Alias = c.Name, d.declared[c.Name] // The servers count it under this name.
+		w.Rate, w.Weight, w.Usec = c.Rate, c.weight, c.usec
+		w.Trip, w.Node, w.Bursts = c.trip, nodes[c.node], c.bursts
+		for i, rate := range rates {
+			w.Script[i].Rate = rate
 		}
-		for _, inner := range c.Script {
-			// The scenario does not declare the unknown commands that only scripts call. The measured time of the
-			// script includes them. All keys of a script count toward its family, so no step is elsewhere.
-			if evidence.IsBuiltIn(inner.Name) {
-				weighed.Script = append(weighed.Script, d.describeCall(&call{Call: inner}))
-			}
-		}
-		all = append(all, &weighed)
+		all = append(all, w)
 	}
 	return all
-}
-
-// describeCall returns what the calls of clients and of scripts have in common.
-func (d *Draft) describeCall(c *call) compiler.Call {
-	described := compiler.Call{Name: c.Name, Alias: d.declared[c.Name], Rate: c.Rate, Keys: c.Keys, TTL: c.TTL}
-	// For a command such as HSET or LPOP, the measured time and bytes already cover all elements.
-	if isRange(c.Name) || isTrim(c.Name) {
-		described.Count = int(min(elements(c), workloads.MaxCount))
-	}
-	return described
 }
 
 // families divides calls into sets that can share their keys in a scenario, heaviest first. Listed keys
@@ -225,7 +242,7 @@ func separatePatterns(all traffic) map[*call]bool {
 	separate := map[*call]bool{}
 	tags := heaviestFirst(groupBy(all.where(func(c *call) bool { return c.placement == inTag }), (*call).Slot))
 	for _, ofTag := range tags[:min(len(tags), maxTags)] {
-		if slices.ContainsFunc(ofTag, (*call).isBatch) {
+		if slices.ContainsFunc(ofTag, func(c *call) bool { return isScript(c) || c.isBatch() }) {
 			continue
 		}
 		for _, similar := range groupBy(ofTag, byPattern) {
@@ -261,7 +278,7 @@ func (d *Draft) describeKeys(family traffic) (compiler.Family, *keyEvidence) {
 			f.Popularity = ""
 		}
 	default:
-		f.Count, e.minCount, f.Popularity = fitDistribution(family, allKeys)
+		f.Count, e.minCount, f.Popularity = fitDistribution(family, d.ownKeys)
 		if keypattern.HasVariableTag(f.Pattern) {
 			d.describeTags(&f.Keyspace, e, family)
 		}
@@ -306,7 +323,11 @@ func (d *Draft) describeTags(k *compiler.Keyspace, e *keyEvidence, family traffi
 	if len(measured) == len(family) { // Further tags would get no load.
 		k.Tags, e.minTags = len(k.Slots), len(k.Slots)
 	}
-	k.Count = max(k.Count, k.Tags) // The two estimates are independent, but every tag has a key.
+	// The two estimates are independent, but every tag has a key, and any tag must be able to get the largest script.
+	k.Count = max(k.Count, k.Tags)
+	for _, c := range family.where(isScript) {
+		k.Count = max(k.Count, k.Tags*len(d.ownKeys(c)))
+	}
 }
 
 // fitTags gives w enough keys for a batch in each of its hash tags, and sets the load of the measured tags.
@@ -339,6 +360,19 @@ func (w *Workload) fitTags(sent traffic) {
 }
 
 func allKeys(c *call) []string { return c.Keys }
+
+// ownKeys returns the keys of its pattern that c uses. A script may declare keys that do not even exist.
+func (d *Draft) ownKeys(c *call) (keys []string) {
+	steps, _ := c.steps()
+	for _, step := range steps {
+		keys = append(keys, step.Keys...)
+	}
+	slices.Sort(keys)
+	if keys = slices.Compact(keys); keys == nil {
+		keys = slices.Clone(c.Keys)
+	}
+	return slices.DeleteFunc(keys, func(key string) bool { return d.names.pattern(key) != c.pattern })
+}
 
 // fitDistribution estimates the number of keys or hash tags in a family, and their popularity, from how often each was
 // used. It also returns how many were seen. A popularity of "" means uniform.

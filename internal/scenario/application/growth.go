@@ -81,17 +81,9 @@ func (s *keyState) apply(c recording.Call, creates bool) {
 		s.elements = max(s.elements, n)
 		s.bytes = max(s.bytes, c.ValueBytes)
 	}
-	if limit := lengthLimit(c); limit > 0 {
+	if limit := c.LengthLimit(); limit > 0 {
 		s.elements = min(s.elements, limit)
 	}
-}
-
-// lengthLimit returns the length to which c trims a collection, or 0.
-func lengthLimit(c recording.Call) int {
-	if c.Command.Complexity() != wire.Trimming || c.Count == wire.All {
-		return 0
-	}
-	return int(c.Count)
 }
 
 // measureElements sets p.elements.
@@ -110,8 +102,8 @@ func (p *Pattern) measureRemains(states map[string]*keyState) {
 	for _, c := range p.calls {
 		// A test may be too short to reach a limit. Other removals show in what is left.
 		trims := c.Command.Complexity() == wire.Trimming && !c.Command.Adds() && c.Count != wire.All
-		p.Trimmed = p.Trimmed || lengthLimit(c) > 0 || trims || strings.HasPrefix(c.Name, "zremrange")
-		p.MaxLength = max(p.MaxLength, lengthLimit(c))
+		p.Trimmed = p.Trimmed || c.LengthLimit() > 0 || trims || strings.HasPrefix(c.Name, "zremrange")
+		p.MaxLength = max(p.MaxLength, c.LengthLimit())
 	}
 	var left keyState // totals of the keys that exist
 	left.first = 1

@@ -11,7 +11,6 @@ import (
 	"hotslot/sim/wire"
 	"hotslot/workloads"
 	"hotslot/workloads/keypattern"
-	"hotslot/workloads/recording"
 )
 
 // A Model scales the recording of a test to production.
@@ -73,51 +72,10 @@ func (m *Model) rejectsKeys(c command, keys []string) bool {
 	return m.HasSlots && !isSplit && compiler.CrossesSlots(keys)
 }
 
-// elementsOf returns the number of elements that c visits in one key of the given size.
-func elementsOf(c recording.Call, size workloads.Pattern) int {
-	switch {
-	case c.Command.Complexity() == wire.Linear:
-		return max(1, size.Elements)
-	case c.Command.Complexity() == wire.Ranged && c.Count == 0: // a range of scores or IDs
-		return min(int(c.Command.Count(0)), max(1, size.Elements))
-	case c.Command.Adds() || c.Command.Complexity() == wire.Trimming:
-		return max(1, added(c))
-	}
-	return max(1, min(int(c.Count), size.Elements))
-}
-
-// bytesOf returns the bytes of values that c reads or writes in one key of the given size.
-func bytesOf(c recording.Call, size workloads.Pattern) float64 {
-	if c.Command.ReturnsValues() && !c.Command.IsLua() {
-		return float64(size.ValueSize * int64(elementsOf(c, size)))
-	}
-	return float64(c.ValueBytes)
-}
-
-// usageOf returns the usage of one call on keys of the given size, without round trips.
-func usageOf(c recording.Call, keys int, size workloads.Pattern) result.Usage {
-	n := float64(keys)
-	return result.Usage{
-		Calls:    1,
-		Keys:     n,
-		Elements: float64(keys * elementsOf(c, size)),
-		Bytes:    float64(n * bytesOf(c, size)),
-	}
-}
-
-// anchorOf returns the pattern on which c does the most work, or nil if it uses no key.
-func (m *Model) anchorOf(c command) (anchor *Pattern) {
-	usages := map[*Pattern]result.Usage{}
-	for _, call := range c.executed() {
-		for _, key := range call.Keys {
-			p := m.patternOf[key]
-			usages[p] = usages[p].Plus(usageOf(call, 1, m.sizeOf(p)))
-			if usages[p].Work() > usages[anchor].Work() {
-				anchor = p
-			}
-		}
-	}
-	return anchor
+// lookUp implements [compiler.Catalog].
+func (m *Model) lookUp(key string) (string, workloads.Pattern) {
+	p := m.patternOf[key]
+	return p.Pattern, m.sizeOf(p)
 }
 
 // Describe returns the totals of the test, at the sizes of production. It leaves the fields that come from the
@@ -157,7 +115,7 @@ func (m *Model) Describe() result.Traffic {
 		case c.Keys == nil:
 			t.Keyless[name]++
 		default:
-			d := described[m.anchorOf(c)]
+			d := described[m.patternOf[compiler.Anchor(c.Call, c.script, m.lookUp)]]
 			d.Commands[name] = d.Commands[name].Plus(result.Usage{RoundTrips: float64(c.RoundTrips)})
 		}
 		t.Commands++
@@ -234,7 +192,7 @@ func (m *Model) describePattern(p *Pattern) result.KeyPattern {
 	for _, c := range p.calls {
 		own := slices.DeleteFunc(slices.Clone(c.Keys), func(key string) bool { return m.patternOf[key] != p })
 		name := strings.ToUpper(c.Name)
-		d.Commands[name] = d.Commands[name].Plus(usageOf(c, len(own), size))
+		d.Commands[name] = d.Commands[name].Plus(compiler.UsageOf(c, len(own), size))
 	}
 	return d
 }

@@ -181,7 +181,7 @@ func (p *Pattern) measureValues() {
 			p.collection = max(p.collection, kind) // If there are several, the choice must not depend on their order.
 		}
 		if c.Command.CarriesValues() && !c.Command.IsLua() && !c.Command.Removes() {
-			size.add(int64(c.ValueBytes), int64(max(1, added(c))))
+			size.add(int64(c.ValueBytes), int64(c.Values()))
 		}
 		ttl.add(c.TTL.Milliseconds(), 1)
 	}
@@ -191,13 +191,10 @@ func (p *Pattern) measureValues() {
 
 // added returns the most elements that c adds to a collection.
 func added(c recording.Call) int {
-	switch {
-	case !c.Command.Adds():
+	if !c.Command.Adds() {
 		return 0
-	case c.Command.Complexity() == wire.PerElement:
-		return max(1, int(c.Count))
 	}
-	return 1
+	return c.Values()
 }
 
 // A mean averages integers, whose sum does not depend on their order.

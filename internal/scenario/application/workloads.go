@@ -2,14 +2,10 @@ package application
 
 import (
 	"cmp"
-	"strings"
 
 	"hotslot/internal/patch"
 	"hotslot/internal/scenario/compiler"
 	"hotslot/sim/client"
-	"hotslot/sim/wire"
-	"hotslot/workloads"
-	"hotslot/workloads/recording"
 )
 
 // A Workload is a [workload.NAME] table of a scenario.
@@ -72,13 +68,14 @@ func (m *Model) families() (all []compiler.Family, rejected int, keyless []*comp
 		switch {
 		case c.Unsimulated:
 		case c.Keys == nil:
-			count := int(c.Command.Count(c.Count)) // of SCAN, which no pattern's size limits
-			keyless = append(keyless, &compiler.Call{Name: simulatedName(c.Call), Rate: 1, Count: count})
+			keyless = append(keyless, compiler.NewCall(c.Call, nil, m.lookUp))
 		case m.rejectsKeys(c, c.Keys):
 			rejected++
 		default:
-			p := m.anchorOf(c)
-			calls[p] = append(calls[p], m.weigh(c, p))
+			call := compiler.NewCall(c.Call, c.script, m.lookUp)
+			call.Trip = c.trip + 1 // The first may be 0, which the compiler reserves.
+			p := m.patternOf[compiler.Anchor(c.Call, c.script, m.lookUp)]
+			calls[p] = append(calls[p], call)
 		}
 	}
 	for _, p := range m.Patterns {
@@ -98,46 +95,4 @@ func (m *Model) families() (all []compiler.Family, rejected int, keyless []*comp
 		}})
 	}
 	return all, rejected, keyless
-}
-
-// weigh describes c, whose anchor is p, at the sizes of production.
-func (m *Model) weigh(c command, p *Pattern) *compiler.Call {
-	size := m.sizeOf(p)
-	call := callOf(c.Call, size)
-	call.Trip = c.trip + 1 // The first may be 0, which the compiler reserves.
-	if call.Name == "eval" {
-		call.Name = "evalsha" // Clients send EVAL once to load a script, which must not be scaled to production.
-	}
-	for _, executed := range c.executed() {
-		call.Weight += usageOf(executed, len(executed.Keys), size).Work()
-	}
-	for _, inner := range c.script {
-		own := m.patternOf[inner.Keys[0]]
-		step := callOf(inner, m.sizeOf(own))
-		step.IsElsewhere = own != p
-		call.Script = append(call.Script, step)
-	}
-	return &call
-}
-
-// callOf describes one call on keys of the given size.
-func callOf(c recording.Call, size workloads.Pattern) compiler.Call {
-	call := compiler.Call{Name: simulatedName(c), Rate: 1, Keys: c.Keys, TTL: c.TTL}
-	switch isTrim := c.Command.Complexity() == wire.Trimming; {
-	case isTrim && c.Command.Adds():
-		call.Count = lengthLimit(c)
-	case isTrim:
-		call.Count = cmp.Or(lengthLimit(c), size.Elements) // A trim by ID or time keeps what production has.
-	case c.Command.TakesCount():
-		call.Count = elementsOf(c, size)
-	}
-	return call
-}
-
-// simulatedName returns the name by which a scenario refers to the command that is simulated for c.
-func simulatedName(c recording.Call) string {
-	if c.Command.IsCustom() {
-		return c.Name
-	}
-	return strings.ToLower(c.Command.String())
 }

@@ -2,6 +2,7 @@ package compiler
 
 import (
 	"cmp"
+	"math"
 	"slices"
 	"time"
 
@@ -9,7 +10,7 @@ import (
 	"hotslot/sim/wire"
 )
 
-// A Call is a recorded command, or all calls of one command that a server counted.
+// A Call is a recorded command, or all calls of one command that a server counted. See [NewCall].
 type Call struct {
 	Name  string // lowercase
 	Alias string // name under which the scenario declares the command, if that is not Name
@@ -33,26 +34,27 @@ type Call struct {
 
 // simulatedName returns the name of the command that is simulated for c.
 func (c *Call) simulatedName() string {
-	if c.Name == "set" && c.TTL > 0 {
+	switch {
+	case c.Name == "set" && c.TTL > 0:
 		return "setex" // The simulator models the EX option as this command.
+	case c.Name == "eval":
+		return "evalsha" // Most clients send EVAL only to load a script, and the simulator gives both the same cost.
 	}
 	return cmp.Or(c.Alias, c.Name)
 }
 
-// is reports whether the named command is built in and has the given property.
-func is(name string, property func(wire.Command) bool) bool {
-	c, isBuiltIn := wire.ParseCommand(name)
-	return isBuiltIn && property(c)
-}
-
-func isRange(c wire.Command) bool { return c.Complexity() == wire.Ranged }
-func isTrim(c wire.Command) bool  { return c.Complexity() == wire.Trimming }
-
-// IsBatchable reports whether c treats all of its keys alike, as MGET does, so that a batch of random keys can
-// model it. The first key of any other command, such as LMOVE, stands for all.
-func IsBatchable(c wire.Command) bool {
-	keys := c.Syntax().Keys
-	return (keys == wire.KeysAll || keys == wire.KeysPairs) && c.Complexity() == wire.Constant
+// IsBatchable reports whether a batch of random keys of the pattern can model the named command. It can if the command
+// treats all of its keys alike, as MGET does. For any other, such as LMOVE, the [Anchor] stands for all keys.
+//
+// Only a hash tag lets a script use several keys on a cluster. Without one, a batch would draw keys from many slots,
+// and fail.
+func IsBatchable(name, pattern string) bool {
+	_, hasTag := slots.Tag(pattern)
+	return wire.Is(name, func(c wire.Command) bool {
+		keys := c.Syntax().Keys
+		return c.IsLua() && hasTag ||
+			(keys == wire.KeysAll || keys == wire.KeysPairs) && c.Complexity() == wire.Constant
+	})
 }
 
 // CrossesSlots reports whether the keys are in more than one hash slot.
@@ -73,6 +75,9 @@ func weightOf(calls []*Call) (sum float64) {
 	}
 	return sum
 }
+
+// round rounds a mean to a whole number. An exact half always goes up, whatever error the rates have left in it.
+func round(x float64) float64 { return math.Round(x + 1e-6) }
 
 // A mean is a weighted average. For whole values and weights, it does not depend on their order.
 type mean struct{ sum, weight float64 }

@@ -1,9 +1,23 @@
 // Package compiler turns weighted recorded calls into the workloads of a scenario.
 //
 // It has two front ends. The importer estimates rates and sizes from a production cluster, and hides the names of
-// keys. Package application scales the recording of a test by what a scenario declares. Both divide their calls into a
-// [Family] for each set of keys. Everything after that is decided here, so that the same traffic gives the same model:
-// which calls share a workload, what it is called, and which settings describe it.
+// keys. Package application scales the recording of a test by what a scenario declares. Both describe each recorded
+// command with [NewCall], and put it in the [Family] of its [Anchor]. This package decides what the call amounts to,
+// which calls share a workload, what that is called, and which settings describe it.
+//
+// The same traffic gives the same model, except where an import measures or estimates what an application declares:
+//
+//   - Patterns. An import hides words that may be names, and also infers patterns from keys that scripts only declare.
+//   - Numbers of keys and tags, and their popularity. If a batch needs more keys than a tag has, an import adds keys,
+//     and an application has fewer tags or, for a script, a smaller batch with the same steps. Only an application
+//     has a workload for keys that no call is anchored on.
+//   - Sizes of values and collections. They limit counts (see [ElementsOf]), and can change the anchor of a call.
+//   - Busy keys and tags. An import keeps them in their slots, in workloads that end in "hot" or "top", and treats the
+//     patterns that scripts use in such a tag as one family. An application gives a pattern to a key that stands out.
+//   - Time. Only an import has bursts and execution times, and each front end infers round trips in its own way.
+//   - Rare calls. An import leaves those with less than 0.1% of the load to the workload "other".
+//   - Calls that only one of them sees. An application has those without keys and those that a cluster would reject.
+//     An import has those that servers only counted. It declares unknown commands, but leaves them out of scripts.
 package compiler
 
 import (

@@ -90,6 +90,49 @@ func TestEachShapeGetsAWorkload(t *testing.T) {
 	}
 }
 
+func TestLargeCallsStayApart(t *testing.T) {
+	script := func(keys, steps int) Call {
+		return Call{Name: "evalsha", Keys: slices.Repeat([]string{"{a}1"}, keys),
+			Script: slices.Repeat([]Call{{Name: "get", Rate: 1}}, steps)}
+	}
+	mget := func(keys int) Call { return Call{Name: "mget", Keys: slices.Repeat([]string{"{a}1"}, keys)} }
+	for _, tt := range []struct {
+		common, rare Call
+		want         [][2]int // keys and steps of each workload
+	}{
+		{script(1, 1), script(300, 300), [][2]int{{1, 1}, {300, 300}}},
+		{script(1, 1), script(1, 300), [][2]int{{1, 1}, {1, 300}}},
+		{script(1, 1), script(14, 30), [][2]int{{1, 1}}},
+		{mget(2), mget(300), [][2]int{{2, 0}, {300, 0}}},
+		{mget(100), mget(300), [][2]int{{102, 0}}},
+		{mget(100), mget(600), [][2]int{{100, 0}, {600, 0}}},
+		{mget(600), mget(9000), [][2]int{{600, 0}, {9000, 0}}},
+	} {
+		all, _ := Compile([]Family{family("{a}*", 10_000, calls(1, tt.rare), calls(99, tt.common))}, nil,
+			Options{Limit: 9, Sample: 10_000})
+		var got [][2]int
+		for _, w := range all {
+			steps := 0
+			for _, s := range w.Script {
+				steps += s.Times
+			}
+			got = append(got, [2]int{w.Size, steps})
+		}
+		if !slices.Equal(got, tt.want) {
+			t.Errorf("got %v, want %v", got, tt.want)
+		}
+	}
+}
+
+// EXPIRE with a TTL of 0 is recorded as 1 ns.
+func TestImmediateExpiry(t *testing.T) {
+	expire := Call{Name: "expire", Rate: 1, TTL: 1}
+	for _, c := range []Call{expire, {Name: "evalsha", Script: []Call{expire}}} {
+		all, _ := Compile([]Family{family("a:*", 9, calls(1, c))}, nil, ample)
+		wantSettings(t, all[0], map[patch.Path]any{"ttl": time.Millisecond})
+	}
+}
+
 func TestLightestFamiliesAreMerged(t *testing.T) {
 	get, set := Call{Name: "get"}, Call{Name: "set"}
 	small, big := family("small:*", 300, calls(3, get)), family("big:*", 100, calls(1, set))

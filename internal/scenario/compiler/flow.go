@@ -7,7 +7,6 @@ import (
 	"slices"
 
 	"hotslot/internal/text"
-	"hotslot/sim/slots"
 	"hotslot/sim/wire"
 )
 
@@ -21,14 +20,10 @@ type shape struct {
 type arrival int
 
 const (
-	singly        arrival = iota // one key at a time
-	inBatches                    // several keys in each command
-	inHugeBatches                // more than hugeBatch keys in each command
-	inBursts                     // many commands at once, and then none
+	singly    arrival = iota // one key at a time
+	inBatches                // several keys in each command
+	inBursts                 // many commands at once, and then none
 )
-
-// hugeBatch is the number of keys above which a batch stalls a node. An average with small batches would hide that.
-const hugeBatch = 500
 
 // A flow holds the calls of a family that one workload can send.
 type flow struct {
@@ -47,45 +42,75 @@ func (f *Family) flows(minWeight float64) (major []flow, light []*Call) {
 		s := f.shapeOf(c)
 		byShape[s] = append(byShape[s], c)
 	}
+	var all []flow
 	for _, s := range slices.SortedFunc(maps.Keys(byShape), func(a, b shape) int {
 		return cmp.Or(cmp.Compare(a.command, b.command), cmp.Compare(a.arrival, b.arrival))
 	}) {
+		all = append(all, flow{s, byShape[s]}.splitBySize()...)
+	}
+	for _, flow := range all {
 		// An only flow stays however light it is, or a pinned family would lose its slots.
-		if calls := byShape[s]; len(byShape) > 1 && weightOf(calls) < minWeight {
-			light = append(light, calls...)
+		if len(all) > 1 && weightOf(flow.calls) < minWeight {
+			light = append(light, flow.calls...)
 		} else {
-			major = append(major, flow{s, calls})
+			major = append(major, flow)
 		}
 	}
 	return major, light
 }
 
+// splitBySize sets apart the batches or scripts that are much larger than the median, and returns the smallest flow
+// first. A large call stalls a node, which an average with small ones would hide.
+func (f flow) splitBySize() []flow {
+	const (
+		maxRatio = 10
+		harmless = 50  // keys or steps that take less time than a round trip
+		huge     = 500 // keys or steps that stall a node, even if the median is not much smaller
+	)
+	sizeOf := func(c *Call) int {
+		if f.arrival == inBatches {
+			return max(len(c.Keys), len(c.Script))
+		}
+		return len(c.Script)
+	}
+	sorted := slices.SortedFunc(slices.Values(f.calls), func(a, b *Call) int { return sizeOf(a) - sizeOf(b) })
+	limit := max(harmless, maxRatio*sizeOf(sorted[(len(sorted)-1)/2]))
+	if sizeOf(sorted[0]) <= huge {
+		limit = min(limit, huge)
+	}
+	small, large := flow{shape: f.shape}, flow{shape: f.shape}
+	for _, c := range f.calls {
+		if sizeOf(c) <= limit {
+			small.calls = append(small.calls, c)
+		} else {
+			large.calls = append(large.calls, c)
+		}
+	}
+	if large.calls == nil {
+		return []flow{f}
+	}
+	return append(small.splitBySize(), large.splitBySize()...)
+}
+
 // shapeOf returns the shape of the workload that can send c.
 func (f *Family) shapeOf(c *Call) shape {
 	// A batch draws distinct keys from a pattern, which one key or a list of unrelated ones cannot supply.
-	canBatch := f.List == nil && f.Count > 1
+	canBatch := f.List == nil && f.Count > 1 && IsBatchable(c.Name, f.Pattern)
+	isScript := wire.Is(c.Name, wire.Command.IsLua)
 	s := shape{command: c.simulatedName()}
-	if is(c.Name, wire.Command.IsLua) {
-		// A workload has one script, so all that may write share one average, and with it one name. A read-only
-		// script cannot share it, because it must not call the writes.
-		if is(c.Name, wire.Command.Writes) {
-			s.command = "evalsha"
-		}
-		// Only a hash tag lets a script use several keys on a cluster. Without one, a batch would draw keys from
-		// many slots, and fail. Scripts with one key stay with those that have more, to keep the single average.
-		_, hasTag := slots.Tag(f.Pattern)
-		canBatch = canBatch && hasTag
-	} else {
-		canBatch = canBatch && len(c.Keys) > 1 && is(c.Name, IsBatchable)
+	// A workload has one script, so all that may write share one average, and with it one name. A read-only
+	// script cannot share it, because it must not call the writes.
+	if isScript && wire.Is(c.Name, wire.Command.Writes) {
+		s.command = "evalsha"
 	}
 	switch {
-	case canBatch && len(c.Keys) > hugeBatch:
-		s.arrival = inHugeBatches
-	case c.Bursts > 0 && !(canBatch && len(c.Keys) > 1): // A burst of single keys would hide the cost of a batch.
-		s.arrival = inBursts
-	case canBatch:
+	case canBatch && len(c.Keys) > 1: // A burst of single keys would hide the cost of a batch.
 		s.arrival = inBatches
-	case !is(c.Name, wire.Command.IsLua):
+	case c.Bursts > 0:
+		s.arrival = inBursts
+	case canBatch && isScript: // Scripts with one key stay with those that have a few, to keep the single average.
+		s.arrival = inBatches
+	case !isScript:
 		return shape{}
 	}
 	return s
@@ -98,17 +123,17 @@ const MaxClump = 4096
 func (w *Workload) setShape(f flow, sample int) {
 	w.Clump = clumpOf(f.calls)
 	switch f.arrival {
-	case inBatches, inHugeBatches:
+	case inBatches:
 		var keys mean
 		for _, c := range f.calls {
 			keys.add(float64(len(c.Keys)), c.Rate)
 		}
 		available := min(w.Count, sample)
-		if w.Tags > 0 && is(f.command, wire.Command.IsLua) {
+		if w.Tags > 0 && wire.Is(f.command, wire.Command.IsLua) {
 			// If a script names more keys than a tag has in this family, the rest are of other families.
 			available = min(available, (w.Count+w.Tags/2)/w.Tags)
 		}
-		w.Size = max(1, min(int(math.Round(keys.value())), available, math.MaxUint16))
+		w.Size = max(1, min(int(round(keys.value())), available, math.MaxUint16))
 		w.SameSlot = w.Size > 1 && w.Tags > 0 &&
 			!slices.ContainsFunc(f.calls, func(c *Call) bool { return CrossesSlots(c.Keys) })
 	case inBursts:

@@ -25,7 +25,7 @@ func (w *Workload) Table() patch.Patch {
 		if w.Burst > 0 {
 			kind = workloads.KindBurst
 		}
-		// These kinds have one command. Only scripts can be several, such as EVAL and EVALSHA, which differ little.
+		// These kinds have one command. Only scripts can be several, such as EVALSHA and FCALL, which differ little.
 		command := mostFrequent(shares)
 		shares = map[string]int{command: wholeMix}
 		t = patch.Set("kind", kind).Set("command", command).Set("size", max(w.Size, w.Burst))
@@ -57,7 +57,7 @@ const wholeMix = 1_000_000
 func (w *Workload) shares() map[string]int {
 	rates, total := map[string]float64{}, cmp.Or(w.Rate(), 1)
 	for _, name := range slices.Sorted(maps.Keys(w.Calls)) {
-		for simulated, share := range w.SimulatedAs(name) {
+		for simulated, share := range w.SimulatedAs[name] {
 			rates[simulated] += float64(w.Calls[name] * share)
 		}
 	}
@@ -141,7 +141,7 @@ func (w *Workload) arrivals() patch.Patch {
 // steps returns the script of w, given the commands that it sends. The scripts of "other" may be so rare that they
 // are not among those, and the loader rejects a script that no command runs.
 func (w *Workload) steps(sent []string) (steps []Step, isSent bool) {
-	if !slices.ContainsFunc(sent, func(name string) bool { return is(name, wire.Command.IsLua) }) {
+	if !slices.ContainsFunc(sent, func(name string) bool { return wire.Is(name, wire.Command.IsLua) }) {
 		return nil, false
 	}
 	return w.Script, true
@@ -150,8 +150,8 @@ func (w *Workload) steps(sent []string) (steps []Step, isSent bool) {
 // executes reports whether w sends a command with the given property, or has a script that runs one on its keys.
 func (w *Workload) executes(sent []string, property func(wire.Command) bool) bool {
 	steps, _ := w.steps(sent)
-	return slices.ContainsFunc(sent, func(name string) bool { return is(name, property) }) ||
-		slices.ContainsFunc(steps, func(s Step) bool { return !s.isElsewhere && is(s.simulated, property) })
+	return slices.ContainsFunc(sent, func(name string) bool { return wire.Is(name, property) }) ||
+		slices.ContainsFunc(steps, func(s Step) bool { return !s.isElsewhere && wire.Is(s.simulated, property) })
 }
 
 // arguments returns the settings for the script of w, the sizes of its ranges, the limits of its trims, and its TTL.
@@ -163,7 +163,7 @@ func (w *Workload) arguments(sent []string) (t patch.Patch) {
 		n := roundCount(w.Counts[name])
 		if count := countFor(name, n); count > 0 {
 			counts = counts.Set(patch.Key(name), count)
-		} else if is(name, takesMaxLength) {
+		} else if wire.Is(name, takesMaxLength) {
 			maxLength = n
 		}
 	}
@@ -171,7 +171,7 @@ func (w *Workload) arguments(sent []string) (t patch.Patch) {
 	var script []string
 	for _, s := range steps {
 		script = append(script, slices.Repeat([]string{w.entry(s)}, s.Times)...)
-		if is(s.simulated, takesMaxLength) && !s.isElsewhere {
+		if wire.Is(s.simulated, takesMaxLength) && !s.isElsewhere {
 			maxLength = cmp.Or(maxLength, s.Count)
 		}
 	}
@@ -195,7 +195,7 @@ func (w *Workload) arguments(sent []string) (t patch.Patch) {
 }
 
 // takesMaxLength reports whether c trims as it adds, as XADD does. Its count has a setting of its own.
-func takesMaxLength(c wire.Command) bool { return isTrim(c) && c.Adds() }
+func takesMaxLength(c wire.Command) bool { return c.Trims() && c.Adds() }
 
 // countFor returns the count to write for the named command, given its mean, or 0 if the default will do.
 func countFor(name string, mean int) int {
@@ -203,7 +203,7 @@ func countFor(name string, mean int) int {
 	switch {
 	case !isBuiltIn || !c.TakesCount():
 		return 0
-	case isRange(c):
+	case c.IsRanged():
 		return max(1, mean) // The default of 10 elements would multiply the bytes of a reply of unknown length.
 	case mean == int(c.Count(0)):
 		return 0

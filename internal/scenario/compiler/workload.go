@@ -34,7 +34,9 @@ type Workload struct {
 	BurstUsec  float64 // time over which a burst is spread; 0 if it arrives at once
 	IsPeriodic bool    // the calls arrive at fixed intervals
 
-	simulated map[string]map[string]float64 // see [Workload.SimulatedAs]
+	// SimulatedAs has, by [Call.Name], the share of those calls that each simulated command gets. A server counts and
+	// times SET with and without a TTL together, so the importer needs this to give a time to SETEX.
+	SimulatedAs map[string]map[string]float64
 }
 
 // A Step is a command that a script calls.
@@ -50,7 +52,7 @@ type Step struct {
 // newWorkload returns a workload that sends the given calls one by one.
 func newWorkload(keys Keyspace, calls []*Call) Workload {
 	w := Workload{Keyspace: keys, Recorded: calls, Size: 1, Clump: 1}
-	w.Calls, w.Counts, w.simulated = map[string]float64{}, map[string]float64{}, map[string]map[string]float64{}
+	w.Calls, w.Counts, w.SimulatedAs = map[string]float64{}, map[string]float64{}, map[string]map[string]float64{}
 	if calls == nil {
 		calls = []*Call{{Name: "get"}} // A workload needs a command even if it only holds data.
 	}
@@ -60,43 +62,47 @@ func newWorkload(keys Keyspace, calls []*Call) Workload {
 	for _, c := range calls {
 		name := c.simulatedName()
 		w.Calls[c.Name] += c.Rate
-		if w.simulated[c.Name] == nil {
-			w.simulated[c.Name] = map[string]float64{}
+		if w.SimulatedAs[c.Name] == nil {
+			w.SimulatedAs[c.Name] = map[string]float64{}
 		}
-		w.simulated[c.Name][name] += c.Rate
+		w.SimulatedAs[c.Name][name] += c.Rate
 		count := counts[name]
 		count.add(float64(c.Count), c.Rate)
 		counts[name], w.Counts[name] = count, count.value()
-		millis.add(float64(c.TTL.Milliseconds()), c.Rate)
+		millis.add(millisOf(c.TTL), c.Rate)
 		for _, inner := range c.Script {
 			if !inner.IsElsewhere { // The TTL of another key says nothing about these.
-				millis.add(float64(inner.TTL.Milliseconds()), c.Rate*inner.Rate)
+				millis.add(millisOf(inner.TTL), c.Rate*inner.Rate)
 			}
 		}
-		if is(c.Name, wire.Command.IsLua) {
+		if wire.Is(c.Name, wire.Command.IsLua) {
 			scripts = append(scripts, c)
 		}
 	}
-	for name, rates := range w.simulated {
+	for name, rates := range w.SimulatedAs {
 		for simulated, rate := range rates {
 			rates[simulated] = rate / cmp.Or(w.Calls[name], 1)
 		}
 	}
 	const maxMillis = math.MaxInt64 / 2 / float64(time.Millisecond)
-	w.TTL = time.Duration(math.Round(min(millis.value(), maxMillis))) * time.Millisecond
+	w.TTL = time.Duration(round(min(millis.value(), maxMillis))) * time.Millisecond
 	w.setScript(scripts)
 	return w
 }
 
+// millisOf rounds a TTL up to milliseconds. An immediate expiry is recorded as 1 ns, and 0 would mean no expiry.
+func millisOf(ttl time.Duration) float64 { return math.Ceil(float64(ttl) / float64(time.Millisecond)) }
+
 // setScript sets the script of w to the average of the given ones.
 func (w *Workload) setScript(scripts []*Call) {
 	type usage struct {
+		name    string // of the first such call
 		rate    float64
 		count   mean
 		isLimit bool
 	}
 	// Only the workload "other" can have both kinds of script, and the loader rejects writes in a read-only one.
-	isReadOnly := slices.ContainsFunc(scripts, func(c *Call) bool { return !is(c.Name, wire.Command.Writes) })
+	isReadOnly := slices.ContainsFunc(scripts, func(c *Call) bool { return !wire.Is(c.Name, wire.Command.Writes) })
 	var steps []Step
 	var usec mean
 	usages := map[Step]*usage{}
@@ -109,15 +115,15 @@ func (w *Workload) setScript(scripts []*Call) {
 			}
 			// The simulated script runs on random keys. If it deleted them, and no command filled them again, it
 			// would drain the family.
-			isElsewhere := c.IsElsewhere || is(c.Name, wire.Command.Deletes)
-			s := Step{Name: c.Name, simulated: c.simulatedName(), isElsewhere: isElsewhere}
+			isElsewhere := c.IsElsewhere || wire.Is(c.Name, wire.Command.Deletes)
+			s := Step{simulated: c.simulatedName(), isElsewhere: isElsewhere}
 			if usages[s] == nil {
-				steps, usages[s] = append(steps, s), new(usage)
+				steps, usages[s] = append(steps, s), &usage{name: c.Name}
 			}
 			u, rate := usages[s], float64(script.Rate*c.Rate)
 			u.rate += rate
 			u.count.add(float64(c.Count), rate)
-			u.isLimit = u.isLimit || !isElsewhere && (c.TTL > 0 || is(c.Name, isTrim))
+			u.isLimit = u.isLimit || !isElsewhere && (c.TTL > 0 || wire.Is(c.Name, wire.Command.Trims))
 		}
 	}
 	w.ScriptUsec = usec.value()
@@ -131,19 +137,20 @@ func (w *Workload) setScript(scripts []*Call) {
 	for _, s := range steps {
 		u := usages[s]
 		remainder += u.rate / runs // carried over, so that many rare commands still add up to the right total
-		times := max(0, math.Round(remainder))
+		times := max(0, round(remainder))
 		remainder -= times
 		if u.isLimit {
 			times = max(times, 1) // A TTL or a maximum length bounds the data even if few runs set it.
 		}
 		if times > 0 {
+			s.Name = u.name
 			s.Times, s.Count = int(min(times, maxTimes)), roundCount(u.count.value())
 			w.Script = append(w.Script, s)
 		}
 	}
 }
 
-func roundCount(count float64) int { return int(min(math.Round(count), workloads.MaxCount)) }
+func roundCount(count float64) int { return int(min(round(count), workloads.MaxCount)) }
 
 // Rate returns the commands per second of w.
 func (w *Workload) Rate() (sum float64) {
@@ -159,7 +166,3 @@ func (w *Workload) Scale(factor float64) {
 		w.Calls[name] *= factor
 	}
 }
-
-// SimulatedAs returns the commands that are simulated for the calls with the given [Call.Name], and the share of those
-// calls that each gets. The caller must not modify the result.
-func (w *Workload) SimulatedAs(name string) map[string]float64 { return w.simulated[name] }
