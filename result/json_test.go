@@ -11,6 +11,7 @@ import (
 	"testing"
 
 	"hotslot/internal/metric"
+	"hotslot/internal/patch"
 )
 
 var everyKeyFile = flag.String("every-key", "", "save a result that has every key in this `file`")
@@ -72,6 +73,10 @@ func TestFrozenKeys(t *testing.T) {
 func fill(v reflect.Value) {
 	if id, ok := v.Addr().Interface().(*metric.ID); ok {
 		*id = metric.P99
+		return
+	}
+	if c, ok := v.Addr().Interface().(*patch.Change); ok {
+		*c = patch.Change{Path: "title", Value: "<a & b>"}
 		return
 	}
 	switch v.Kind() {

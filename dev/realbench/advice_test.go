@@ -33,7 +33,9 @@ func TestSituations(t *testing.T) {
 func TestCheckPlayable(t *testing.T) {
 	for path, want := range map[string]bool{"workload.a.mix.hscan": true, "cluster.slots[0]": true,
 		"node.io_threads": false, "client.cache.coalesce": false, "workload.a.chunk_size": false} {
-		if err := checkPlayable(scenario.Strategy{Changes: patch.Patch{{Path: patch.Path(path)}}}); (err == nil) != want {
+		if err := checkPlayable(
+			scenario.Strategy{Changes: patch.Patch{{Path: patch.Path(path)}}},
+		); (err == nil) != want {
 			t.Errorf("%s: got error %v", path, err)
 		}
 	}

@@ -150,6 +150,25 @@ func (f *capacityFlags) part(file string, s *scenario.Scenario) savedPart {
 	return savedPart{sourceVersion(), []string{file}, 0, f.Options, part}
 }
 
+// prepareVary sets the default headroom for --vary, warns of the strategies that set that setting themselves, and
+// returns the scenario with its largest value. If that is invalid, it returns nil and leaves the error to the search.
+func (m *Main) prepareVary(file string, f *capacityFlags) *scenario.Scenario {
+	q := &f.question
+	s, err := readScenario(file, scenario.Options{
+		Strategies:         f.Strategies,
+		AllowExternalFiles: f.AllowExternalFiles,
+		Set:                patch.Set(q.Vary, q.To).Strings(),
+	})
+	if err != nil {
+		return nil
+	}
+	m.warnOfOverrides(file, s)
+	if !f.has("max-cpu") && !limitsCPU(s) && q.Vary == capacity.Primaries {
+		q.MaxCPU = capacity.DefaultMaxCPU
+	}
+	return s
+}
+
 func (m *Main) capacity(ctx context.Context, file string, f *capacityFlags) error {
 	if f.has("load") && !f.has("vary") {
 		return errors.New("--load requires --vary, such as --vary cluster.primaries=3..64")
@@ -167,19 +186,7 @@ func (m *Main) capacity(ctx context.Context, file string, f *capacityFlags) erro
 			return fmt.Errorf("%s: cannot override %s, because the scenario sweeps it in [vary]. Remove it from [vary]",
 				strings.Join(f.given("vary"), " "), q.Vary)
 		}
-		// Ignore errors here. The search will hit the same error and report it.
-		s, err := readScenario(file, scenario.Options{
-			Strategies:         f.Strategies,
-			AllowExternalFiles: f.AllowExternalFiles,
-			Set:                patch.Set(q.Vary, q.To).Strings(),
-		})
-		if err == nil {
-			m.warnOfOverrides(file, s)
-			largest = s
-			if !f.has("max-cpu") && !limitsCPU(s) && q.Vary == capacity.Primaries {
-				q.MaxCPU = capacity.DefaultMaxCPU
-			}
-		}
+		largest = cmp.Or(m.prepareVary(file, f), largest)
 	}
 	var err error
 	if q.Jobs, err = fitJobs(m.budget, q.Jobs, loaded[0]); err != nil {

@@ -60,6 +60,7 @@ func TestTOMLDecodesToTheSameValues(t *testing.T) {
 
 func TestJSONRoundTrip(t *testing.T) {
 	p := patch.Set("a", "6").Set("b", 6).Set("c", "1 1").Set("d", patch.Default).Set("e", "true").Set("f", `x="`)
+	p = append(p, patch.Change{Value: "not a change"})
 	data, err := json.Marshal(p)
 	var got patch.Patch
 	if err == nil {
@@ -87,7 +88,7 @@ func TestParseRejectsDeepNesting(t *testing.T) {
 		"a=[" + strings.Repeat("1,", 3*depth) + strings.Repeat("{a=", depth) + "1" + strings.Repeat("}", depth) + "]",
 		"a={" + strings.Repeat("a.", depth) + "a=1}",
 	} {
-		if err := new(patch.Change).UnmarshalText([]byte(text)); err == nil || len(err.Error()) > 200 {
+		if _, err := patch.Parse(text); err == nil || len(err.Error()) > 200 {
 			t.Errorf("%.20s: got %.200v", text, err)
 		}
 	}

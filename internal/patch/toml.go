@@ -199,6 +199,9 @@ func decode(text string) (toml.MetaData, error) {
 
 // String returns c in the syntax that [Parse] reads.
 func (c Change) String() string {
+	if c.Path == "" { // See UnmarshalText.
+		return fmt.Sprint(c.Value)
+	}
 	value := Literal(c.Value)
 	if s, ok := Plain(c.Value).(string); ok && s != "" && value == `"`+s+`"` && !isLiteral(s) {
 		value = s
@@ -209,14 +212,17 @@ func (c Change) String() string {
 // MarshalText returns the result of [Change.String], which is how saved results hold a change.
 func (c Change) MarshalText() ([]byte, error) { return []byte(c.String()), nil }
 
-// UnmarshalText is like [Parse], but also accepts [Default].
-func (c *Change) UnmarshalText(text []byte) (err error) {
+// UnmarshalText is like [Parse], but also accepts [Default]. A saved result must stay readable whatever its changes
+// are, so other text becomes a change without a path, which can be printed but not applied.
+func (c *Change) UnmarshalText(text []byte) error {
 	if path, isReset := strings.CutSuffix(string(text), `=""`); isReset && decodeKey(path) != nil {
 		*c = Change{Path: Key(decodeKey(path)...), Value: Default}
-		return nil
+	} else if parsed, err := Parse(string(text)); err == nil {
+		*c = parsed
+	} else {
+		*c = Change{Value: string(text)}
 	}
-	*c, err = Parse(string(text))
-	return err
+	return nil
 }
 
 // Strings returns the result of [Change.String] for each change of p.
