@@ -136,7 +136,7 @@ type Option struct {
 	// the overrides of that strategy that give the cluster, as path=value
 	Settings       patch.Patch `json:"settings"`
 	NodeType       string      `json:"node_type,omitzero"` // empty if unknown
-	Cores          float64     `json:"cpu_limit,omitzero"` // of each pod, if there is no node type; likewise for PodMemory
+	Cores          float64     `json:"cpu_limit,omitzero"` // of each pod, like PodMemory; 0 with a node type
 	PodMemory      int64       `json:"memory_limit_bytes,omitzero"`
 	Shards         int         `json:"shards"`
 	Replicas       int         `json:"replicas"`              // of the shard that has the most

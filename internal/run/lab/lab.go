@@ -1,8 +1,8 @@
 // Package lab runs experiments: it changes a scenario, simulates it, and returns the outcome. Every command that asks
 // "what if?" does so through it.
 //
-// A [Trial] is a variant of a scenario, a kind of run and its seeds. The kinds are a plain run, which readers can repeat
-// ([Trial.Normal]), a short run that only shows where to look ([Lab.Shortened]), and a run through a failure
+// A [Trial] is a variant of a scenario, a kind of run and its seeds. The kinds are a plain run, which readers can
+// repeat ([Trial.Normal]), a short run that only shows where to look ([Lab.Shortened]), and a run through a failure
 // ([Trial.Losing]). A [Lab] simulates batches of trials on all cores, within one budget, and never the same one twice.
 // [Lab.CompareRecoveries] is the one test of whether a change makes the recovery from failures worse.
 //

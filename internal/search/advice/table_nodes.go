@@ -94,7 +94,8 @@ var memoryMitigations = []mitigation{{
 	caveat: "a stuck client holds that much memory",
 	apply: func(p *problem) edit {
 		n, factor := &p.Node, int64(p.scaled(8, 4))
-		var path, softPath patch.Path = "node.client_output_buffer_limit_normal", "node.client_output_buffer_limit_normal_soft"
+		path := patch.Path("node.client_output_buffer_limit_normal")
+		softPath := patch.Path("node.client_output_buffer_limit_normal_soft")
 		hard := factor * n.Hard
 		soft := factor * n.Soft
 		if p.is(rule.SlowSubscriber) {

@@ -92,8 +92,8 @@ func AddRecoveries(ctx context.Context, l *lab.Lab, c *result.Changes, scenarios
 	return nil
 }
 
-// isNews reports whether r shows a regression that none of the other changes shows as well. A silent host is the loss of
-// a primary too, and a small loss of a zone, so most of what slows its recovery would otherwise be reported twice.
+// isNews reports whether r shows a regression that none of the other changes shows as well. A silent host is the loss
+// of a primary too, and a small loss of a zone, so most of what slows its recovery would otherwise be reported twice.
 func isNews(r result.RecoveryChange, all []result.RecoveryChange) bool {
 	showsItToo := func(other result.RecoveryChange) bool {
 		isAsCertain := other.Fails || !r.Fails && other.Warns()
