@@ -5,6 +5,7 @@ import (
 	"context"
 	"slices"
 
+	"hotslot/internal/patch"
 	"hotslot/internal/rule"
 	"hotslot/internal/scenario"
 	"hotslot/result"
@@ -27,9 +28,9 @@ type Version struct {
 	scenario.Variant
 }
 
-// CompareRecoveries probes how the earlier and the later version recover at a light load, without their own events,
-// and compares them with the seeds of the later one. It returns a change for the loss of the busiest primary's
-// process, one for the worst zone unless neither version has several, and one for the loss of that primary's host.
+// CompareRecoveries probes how the earlier and the later version recover at a light load, without their own events
+// and rare jobs, and compares them with the seeds of the later one. It returns a change for the loss of the busiest
+// primary's process, one for the worst zone unless neither version has several, and one for that primary's host.
 // It returns nil if either version turns off failure detection, or is a data grid, whose failover is not simulated.
 //
 // The tolerance is the allowed slowdown, such as 0.3 for 30%; at least 25% is always allowed. Errors are those of
@@ -97,11 +98,24 @@ func probes(healthy Trial, loss result.Loss) (all []Trial, err error) {
 		if err != nil {
 			return nil, err
 		}
-		t = t.AtLightLoad()
+		t = t.AtLightLoad().withoutRareJobs()
 		t.Limits = nil // They are not compared, and some need additional runs.
 		all = append(all, t)
 	}
 	return all, nil
+}
+
+// withoutRareJobs returns t with the bursts that would not recur in its run postponed beyond its end. Like an event,
+// such a job is an incident of its own. If it causes a second failover, the redirections can free clients that are
+// stuck, and the version without that problem would then seem to recover worse.
+func (t Trial) withoutRareJobs() Trial {
+	s := &t.forecast
+	for _, w := range s.Workloads {
+		if w.Every.Mean() > s.Duration {
+			t = t.With(patch.Set(patch.Workload(w.Name).Join("from"), 2*(s.Warmup+s.Duration)))
+		}
+	}
+	return t
 }
 
 // A comparison holds the probes of both versions for one kind of loss, and their outcomes so far.
