@@ -73,7 +73,11 @@ func (r *reviewer) ownStrategy(name string) assumption {
 	s, _ := r.load(name, nil) // It was loaded when it became an option.
 	var settings []string
 	for _, c := range s.Strategies[0].Changes {
-		settings = append(settings, c.Line())
+		if value, isText := c.Value.(string); isText { // As in the other rows, it has no quotes.
+			settings = append(settings, string(c.Path)+" = "+value)
+		} else {
+			settings = append(settings, c.Line())
+		}
 	}
 	return assumption{Assumption: result.Assumption{
 		Name: "Strategy " + name, Value: strings.Join(settings, "; "), Basis: result.Stated, Source: "in the scenario",
