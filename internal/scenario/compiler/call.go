@@ -86,7 +86,7 @@ type mean struct{ sum, weight float64 }
 func (m *mean) add(value, weight float64) {
 	if value > 0 {
 		m.sum += float64(value * weight)
-		m.weight += weight
+		m.weight += float64(weight) // The conversion keeps a product in the caller from being fused with this sum.
 	}
 }
 
