@@ -81,7 +81,8 @@ func (s search) limitsNote() string {
 	return " Limits: " + strings.Join(shared, ", ") + rest
 }
 
-// inWords returns an objective with its label in place of its quantity, if it has one and is a plain limit.
+// inWords formats c with the metric's label and a readable limit. It returns c.Expr if c has no label, applies to
+// each seed, or has no finite limit.
 func inWords(c result.Condition) string {
 	if c.Label == "" || c.EachSeed || !text.Finite(float64(c.Low)) {
 		return c.Expr

@@ -85,7 +85,8 @@ func (d *Draft) writeSettings(p *document, table patch.Path) {
 	}
 }
 
-// pathOf returns the path of the setting that has the name of s.
+// pathOf returns the scenario setting for a redis.conf directive, such as cluster.node_timeout for
+// cluster-node-timeout.
 func pathOf(s evidence.ServerSetting) patch.Path {
 	name, isClusterSetting := strings.CutPrefix(strings.ReplaceAll(s.Name, "-", "_"), "cluster_")
 	table := patch.Path("node")

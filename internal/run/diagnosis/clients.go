@@ -155,7 +155,7 @@ func detectPoolExhausted(p *pass) {
 		f.delay = min(p.delay.blind, 1-p.delay.explained)
 	}
 	f.Weight = waits
-	// A slow node also fills the pools, so the finding is withdrawn unless the pool has a share of the delay itself.
+	// A slow node also fills the pools, so drop the finding unless waiting for a connection adds noticeable delay.
 	if f.delay < slight && !p.wanted() {
 		p.found = p.found[:len(p.found)-1]
 	}

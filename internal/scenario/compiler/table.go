@@ -138,8 +138,8 @@ func (w *Workload) arrivals() patch.Patch {
 	return t
 }
 
-// steps returns the script of w, given the commands that it sends. The scripts of "other" may be so rare that they
-// are not among those, and the loader rejects a script that no command runs.
+// steps returns the script of w. It reports false if none of the sent commands runs a script, because the loader
+// rejects an unused one. That happens in the workload "other", whose scripts can be too rare to appear in its mix.
 func (w *Workload) steps(sent []string) (steps []Step, isSent bool) {
 	if !slices.ContainsFunc(sent, func(name string) bool { return wire.Is(name, wire.Command.IsLua) }) {
 		return nil, false
