@@ -27,7 +27,8 @@ func Lessons(w io.Writer, lessons []*Lesson, engine *Engine) error {
 // A Lesson is an interactive essay about one scenario. Its text is rendered by the
 // template, and its JSON encoding holds what the page's script needs.
 type Lesson struct {
-	ID         string           `json:"id"` // name in URLs
+	ID         string           `json:"id"`      // name in URLs
+	Version    string           `json:"version"` // hash of the lesson's files; saved progress applies to one version
 	Title      string           `json:"title"`
 	IsExercise bool             `json:"-"`
 	Steps      []*Step          `json:"-"`        // the first is the introduction, which has no title

@@ -11,6 +11,7 @@ import (
 	"bytes"
 	"cmp"
 	"context"
+	"crypto/sha256"
 	"errors"
 	"fmt"
 	"html"
@@ -156,6 +157,7 @@ func (b *builder) build(ctx context.Context) (err error) {
 		return &Error{b.name, 1, fmt.Errorf("cannot read the lesson's scenario: %w", err)}
 	}
 	b.Scenario = strings.ReplaceAll(string(scenario), "\r\n", "\n")
+	b.Version = fmt.Sprintf("%.8x", sha256.Sum256(slices.Concat(b.source, []byte(b.Scenario))))
 	b.runs = figuresim.NewBuilder(ctx, b.dir, b.File, b.Scenario, lab.Options{})
 	if _, err := b.runs.Load(figuresim.Variant{}); err != nil {
 		return err

@@ -207,6 +207,25 @@ func TestExercisesNameTheirDrills(t *testing.T) {
 	}
 }
 
+// The page saves a reader's answers by version, so an edited lesson must not keep its version.
+func TestVersion(t *testing.T) {
+	version := func(lesson, scenario string) string {
+		all, err := Build(t.Context(), fstest.MapFS{"1-a.md": {Data: []byte(lesson)}, "a.toml": {Data: []byte(scenario)}},
+			nil)
+		if err != nil {
+			t.Fatal(err)
+		}
+		return all[0].Version
+	}
+	original := version("# Title\n", testScenario)
+	if original != version("# Title\r\n", testScenario) {
+		t.Error("line endings changed the version")
+	}
+	if original == version("# Other\n", testScenario) || original == version("# Title\n", testScenario+"\n# edited") {
+		t.Error("an edit kept the version")
+	}
+}
+
 func TestFileNames(t *testing.T) {
 	lesson, scenario := &fstest.MapFile{Data: []byte("# Title")}, &fstest.MapFile{Data: []byte(testScenario)}
 	dir := fstest.MapFS{

@@ -44,6 +44,7 @@ decompressText(byId("content").textContent).then(async (json) => {
     await showReport(lesson);
   } else {
     const course = new Course(lessons);
+    if (!location.hash && course.lastRead) history.replaceState(null, "", `#${course.lastRead}`);
     course.show(location.hash.slice(1));
     addEventListener("hashchange", () =>
       lessonToReport(lessons) ? location.reload() : course.show(location.hash.slice(1), { focus: true }),

@@ -503,6 +503,71 @@ test("every lesson and exercise can be completed", async () => {
   }
 });
 
+async function reload(page) {
+  await page.reload();
+  await waitUntilReady(page);
+}
+
+const finishedLessons = (page) =>
+  page.locator("nav a:has(.finished:not([hidden]))").evaluateAll((links) => links.map(({ hash }) => hash));
+
+test("progress in the lessons survives a reload until it is reset", async () => {
+  const page = await open("lessons", { fragment: "#slots", reducedMotion: "reduce" });
+  const visit = (id) => page.click(`nav [href="#${id}"]`);
+  const shown = (selector) => page.locator(`article:not([hidden]) ${selector}`);
+  await shown("[data-correct]").click(); // Its tasks remain.
+  await visit("stale");
+  await shown("[data-correct]").click();
+  await shown(".quiz button:not([data-correct])").first().click();
+  await visit("customer");
+  await shown(".give-up").click();
+  await visit("checkout");
+  await shown("button:has-text('key:0 to')").click();
+
+  await page.goto(page.url().split("#")[0]);
+  await waitUntilReady(page);
+  assert.match(page.url(), /#checkout$/);
+  assert.deepEqual(await finishedLessons(page), ["#stale", "#checkout"]);
+  assert.match(await shown(".figure-caption.feedback").innerText(), /^Fixed/);
+  assert.equal(await shown(":is(.spoiler[hidden], .give-up)").count(), 0);
+  await visit("customer");
+  await page.locator("[data-lesson=customer] .takeaway").waitFor();
+  await visit("stale");
+  await waitForText(page, "[data-lesson=stale] .quiz .feedback", "Not quite.");
+
+  await page.evaluate(() => localStorage.setItem("another page", "kept"));
+  page.removeAllListeners("dialog").on("dialog", (dialog) => dialog.accept());
+  await Promise.all([page.waitForEvent("load"), page.click("#reset-progress")]);
+  await waitUntilReady(page);
+  assert.deepEqual(await finishedLessons(page), []);
+  assert.equal(await shown(".quiz .feedback").count(), 0);
+  assert.equal(await page.evaluate(() => localStorage.getItem("another page")), "kept");
+});
+
+test("the lessons work if the browser's storage holds garbage or is blocked", async () => {
+  const page = await open("lessons", { fragment: "#stale", reducedMotion: "reduce" });
+  const answer = () => page.click("[data-lesson=stale] [data-correct]");
+  await answer();
+  await page.evaluate(() => {
+    for (const key of Object.keys(localStorage)) localStorage.setItem(key, '"]{length');
+  });
+  await page.goto(page.url().split("#")[0]);
+  await page.locator("[data-lesson=incident] svg").first().waitFor();
+  assert.deepEqual([await finishedLessons(page), await page.isVisible("#bad-link")], [[], false]);
+
+  await page.addInitScript(() =>
+    Object.defineProperty(window, "localStorage", {
+      get() {
+        throw new DOMException("Access is denied.", "SecurityError");
+      },
+    }),
+  );
+  await reload(page);
+  await page.click('nav [href="#stale"]');
+  await answer();
+  assert.deepEqual(await finishedLessons(page), ["#stale"]);
+});
+
 test("a typed key gets the same slot as in the simulator", async () => {
   const page = await open("lessons", { fragment: "#tags", reducedMotion: "reduce" });
   const row = page.locator(".key-row").first();
@@ -722,13 +787,15 @@ test("the reader can fix hot slots by adding a primary and moving them", async (
   const [first, second] = await page.locator("[data-lesson=slots] figure").all();
   const slot = (name) => first.getByRole("button", { name: `${name} slot` });
   const column = (primary) => first.locator(".column").nth(primary);
+  let wasSolved = false;
   const expectBoard = async (want, isSolved) => {
     const cpu = await statAfterChange(first, "Busiest");
     assert.ok(isSolved ? cpu < 70 : cpu > 95, `${cpu}% CPU with ${want}`);
     assert.equal(
       await first.locator(".feedback[role=status]").innerText(),
-      isSolved ? "Solved." : "Not solved yet.",
+      isSolved ? "Solved." : wasSolved ? "Not solved. You solved it earlier." : "Not solved yet.",
     );
+    wasSolved ||= isSolved;
     const stacks = await first.locator(".stack").allInnerTexts();
     assert.deepEqual(
       stacks.map((stack) => stack.match(/acme|globex|initech/g)?.join(" ") ?? ""),
@@ -765,6 +832,11 @@ test("the reader can fix hot slots by adding a primary and moving them", async (
   await second.getByLabel("Load from acme").fill("3");
   await second.getByRole("button", { name: "{acme:order:N}" }).click();
   assert.ok((await statAfterChange(second, "Busiest")) < 50);
+
+  await page.locator("[data-lesson=slots] [data-correct]").click();
+  await reload(page);
+  assert.deepEqual(await finishedLessons(page), ["#slots"]);
+  assert.match(await first.innerText(), /You solved it earlier/);
 });
 
 test("a link to an unknown lesson or report shows the first lesson and says so", async () => {

@@ -2,10 +2,12 @@ import { byId, el, setChildren } from "../dom.js";
 import { Engine, hasEngine } from "../engine.js";
 import { isDark, systemDarkMode } from "../theme.js";
 import { Figure } from "./figure.js";
+import { Progress } from "./progress.js";
 
 /** Shows one lesson at a time. The text of all lessons is already in the document. */
 export class Course {
   #lessons;
+  #progress;
   #articles = [...document.querySelectorAll("article[data-lesson]")];
   #figures = []; // The figures of each lesson that has been opened.
   #current = -1;
@@ -16,6 +18,13 @@ export class Course {
 
   constructor(lessons) {
     this.#lessons = lessons;
+    this.#progress = new Progress(lessons.map(({ id }) => id).join());
+    this.#markFinished();
+    byId("reset-progress").onclick = () => {
+      if (!confirm("Forget your answers and solved tasks in all lessons?")) return;
+      this.#progress.clear();
+      location.reload();
+    };
     const labelThemeButton = () => {
       byId("course-theme").textContent = isDark() ? "Light theme" : "Dark theme";
     };
@@ -37,6 +46,11 @@ export class Course {
     });
   }
 
+  /** The ID of the lesson that the reader opened last, if any. */
+  get lastRead() {
+    return this.#lessons.find(({ id }) => id === this.#progress.get("last"))?.id;
+  }
+
   /** Shows "lesson" or "lesson/step". An unknown name shows the first lesson and a notice. */
   show(path, { focus = false } = {}) {
     const [id, step] = path.split("/");
@@ -46,6 +60,8 @@ export class Course {
     const article = this.#articles[index];
     if (index !== this.#current) {
       this.#current = index;
+      this.#progress.set("last", article.dataset.lesson);
+      this.#record(index, "opened");
       for (const other of this.#articles) other.hidden = other !== article;
       for (const link of byId("contents").querySelectorAll("a"))
         link.ariaCurrent = link.hash === `#${article.dataset.lesson}` ? "page" : null;
@@ -60,7 +76,7 @@ export class Course {
 
     const section = found >= 0 ? article.querySelectorAll("section")[Number(step)] : undefined;
     if (section) {
-      if (section.hidden) revealSpoilers(article);
+      if (section.hidden) this.#revealSpoilers(index);
       section.scrollIntoView();
     } else {
       scrollTo(0, 0);
@@ -70,6 +86,60 @@ export class Course {
 
   #redraw() {
     for (const figure of this.#figures[this.#current]) figure.draw();
+  }
+
+  /** Returns the name under which a fact about a lesson is saved. An edited lesson starts afresh. */
+  #nameOf(index, fact) {
+    return `${this.#lessons[index].version}/${fact}`;
+  }
+
+  #record(index, fact) {
+    this.#progress.set(this.#nameOf(index, fact), true);
+    this.#markFinished();
+  }
+
+  #isRecorded(index, fact) {
+    return this.#progress.has(this.#nameOf(index, fact));
+  }
+
+  /** Marks in the contents each lesson whose tasks have been solved and whose quizzes answered correctly. */
+  #markFinished() {
+    for (const [index, { id, figures }] of this.#lessons.entries()) {
+      const tasks = (figures ?? []).flatMap((data, i) =>
+        data.is_goal || data.live?.has_goal ? [`solved-${i}`] : [],
+      );
+      const quizzes = Array.from(this.#articles[index].querySelectorAll(".quiz"), (_, i) => `correct-${i}`);
+      const isFinished = ["opened", ...tasks, ...quizzes].every((fact) => this.#isRecorded(index, fact));
+      byId("contents").querySelector(`[href="#${id}"] .finished`).hidden = !isFinished;
+    }
+  }
+
+  /** Shows the steps that explain an exercise. */
+  #revealSpoilers(index) {
+    const article = this.#articles[index];
+    for (const section of article.querySelectorAll(".spoiler")) section.hidden = false;
+    article.querySelector(".give-up")?.remove();
+    this.#record(index, "revealed");
+  }
+
+  #setUpQuiz(index, quiz, number) {
+    const buttons = [...quiz.querySelectorAll("button")];
+    const status = quiz.querySelector("[role=status]");
+    const name = this.#nameOf(index, `choice-${number}`);
+    for (const [choice, button] of buttons.entries()) {
+      const isCorrect = "correct" in button.dataset;
+      const show = () => {
+        for (const other of buttons) other.ariaPressed = other === button;
+        status.className = isCorrect ? "feedback good" : "feedback bad";
+        setChildren(status, button.nextElementSibling.content.cloneNode(true));
+      };
+      button.onclick = () => {
+        show();
+        this.#progress.set(name, choice);
+        if (isCorrect) this.#record(index, `correct-${number}`);
+      };
+      if (this.#progress.get(name) === String(choice)) show();
+    }
   }
 
   /** Runs a request after all earlier ones, so that one figure cannot supersede another's. */
@@ -84,7 +154,7 @@ export class Course {
   #setUp(index) {
     const article = this.#articles[index];
     const { figures, file, scenario, id } = this.#lessons[index];
-    for (const quiz of article.querySelectorAll(".quiz")) setUpQuiz(quiz);
+    for (const [i, quiz] of article.querySelectorAll(".quiz").entries()) this.#setUpQuiz(index, quiz, i);
     for (const terminal of article.querySelectorAll(".terminal")) keepWordsWhole(terminal);
     article.querySelector(".download").href = URL.createObjectURL(new Blob([scenario]));
     article.querySelector(".report").hidden = !hasEngine();
@@ -98,14 +168,14 @@ export class Course {
 
     const firstSpoiler = article.querySelector(".spoiler");
     const giveUp = () => {
-      revealSpoilers(article);
+      this.#revealSpoilers(index);
       firstSpoiler.querySelector("h2").focus();
     };
     firstSpoiler?.before(
       el("button", { type: "button", class: "give-up", onclick: giveUp }, "Show the answer"),
     );
+    if (this.#isRecorded(index, "revealed")) this.#revealSpoilers(index);
 
-    const onSolved = () => revealSpoilers(article);
     const simulate = hasEngine() && ((figure) => this.#simulate({ file, figure }, { [file]: scenario }));
     // The engine's first run is several times slower than later ones, so get it over with.
     const firstLive = figures?.find(({ live }) => live);
@@ -114,16 +184,15 @@ export class Course {
       simulate({ source: firstLive.live.source, selection: firstLive.controls.map(() => 0) });
     }
     const elements = article.querySelectorAll("figure");
-    return (figures ?? []).map(
-      (data, i) => new Figure(elements[i], data, `${id}-${i}`, { onSolved, simulate }),
-    );
+    return (figures ?? []).map((data, i) => {
+      const wasSolved = this.#isRecorded(index, `solved-${i}`);
+      const onSolved = () => {
+        this.#record(index, `solved-${i}`);
+        if (data.is_goal) this.#revealSpoilers(index);
+      };
+      return new Figure(elements[i], data, `${id}-${i}`, { onSolved, wasSolved, simulate });
+    });
   }
-}
-
-/** Shows the steps that explain an exercise. */
-function revealSpoilers(article) {
-  for (const section of article.querySelectorAll(".spoiler")) section.hidden = false;
-  article.querySelector(".give-up")?.remove();
 }
 
 /** Makes the lines in an element wrap only at spaces and after commas, and not at hyphens or slashes. */
@@ -135,17 +204,5 @@ function keepWordsWhole(element) {
     } else {
       keepWordsWhole(child);
     }
-  }
-}
-
-function setUpQuiz(quiz) {
-  const buttons = [...quiz.querySelectorAll("button")];
-  const status = quiz.querySelector("[role=status]");
-  for (const button of buttons) {
-    button.onclick = () => {
-      for (const other of buttons) other.ariaPressed = other === button;
-      status.className = "correct" in button.dataset ? "feedback good" : "feedback bad";
-      setChildren(status, button.nextElementSibling.content.cloneNode(true));
-    };
   }
 }

@@ -28,10 +28,20 @@ function sequencePicture(container) {
     changed || !container.querySelector("svg") ? diagram.show([story]) : diagram.draw();
 }
 
+/** Returns the option of each control that selects the view with the given index. */
+function selectionOf({ controls, views }, index) {
+  let stride = views.length;
+  return controls.map(({ options }) => {
+    stride /= options.length;
+    return Math.floor(Math.max(0, index) / stride) % options.length;
+  });
+}
+
 /** A picture with controls that select one of several recorded runs, or simulate a new one. */
 export class Figure {
   #data;
   #onSolved;
+  #wasSolved;
   #selection; // The index of each control's selected option.
   #buttons;
   #drawPicture;
@@ -49,10 +59,11 @@ export class Figure {
   #caption = el("p", { class: "figure-caption" });
 
   /**
-   * onSolved is called when the reader selects a fix that works. simulate takes a figures.Request
+   * onSolved is called when the reader meets the figure's goal, and wasSolved is true if that happened
+   * on an earlier visit. simulate takes a figures.Request
    * and returns the engine's response. If it is not set, the figure has no live controls.
    */
-  constructor(element, data, id, { onSolved, simulate }) {
+  constructor(element, data, id, { onSolved, wasSolved, simulate }) {
     this.#element = element;
     this.#simulate = simulate;
     if (data.live && simulate) {
@@ -62,6 +73,12 @@ export class Figure {
     this.#data = data;
     this.#onSolved = onSolved;
     this.#selection = data.controls.map((control) => control.default);
+    this.#wasSolved = wasSolved;
+    if (wasSolved && data.is_goal)
+      this.#selection = selectionOf(
+        data,
+        data.views.findIndex(({ works }) => works),
+      );
     this.#buttons = data.controls.map(({ options }, control) =>
       options.map((label, option) =>
         el("button", { type: "button", onclick: () => this.#select(control, option) }, label),
@@ -101,8 +118,15 @@ export class Figure {
       this.#stats,
       (view.stats ?? []).map(([name, value]) => el("div", {}, el("dt", {}, name), el("dd", {}, value))),
     );
+    if (changed && view.works) {
+      this.#wasSolved = true;
+      this.#onSolved();
+    }
     this.#task.className = view.works ? "feedback good" : "feedback bad";
-    setChildren(this.#task, el("b", {}, view.works ? "Solved." : "Not solved yet."));
+    const unsolved = this.#wasSolved
+      ? [el("b", {}, "Not solved."), " You solved it earlier."]
+      : el("b", {}, "Not solved yet.");
+    setChildren(this.#task, view.works ? el("b", {}, "Solved.") : unsolved);
     const isGoal = Boolean(this.#data.is_goal);
     if (isGoal) this.#caption.className = view.works ? "feedback good" : "feedback bad";
     setChildren(this.#caption, isGoal && el("b", {}, view.works ? "Fixed. " : "Not fixed. "), view.caption);
@@ -136,7 +160,6 @@ export class Figure {
     this.#liveView = undefined;
     if (this.#live) this.#setBusy(false);
     this.draw(true);
-    if (this.#data.is_goal && this.#view.works) this.#onSolved();
   }
 
   /**
