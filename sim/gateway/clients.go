@@ -48,8 +48,13 @@ func (g *Gateway) recordCommand(at sim.Time, nodeID int, m *wire.Message) *clien
 	return c
 }
 
-// clientList implements CLIENT LIST, with the fields that are simulated. It leaves out replication links.
+// clientList implements CLIENT LIST [TYPE NORMAL], with the fields that are simulated. It leaves out
+// replication links.
 func clientList(r *request) {
+	if filter := lowercase(r.args[2:]); len(filter) > 0 && !slices.Equal(filter, []string{"type", "normal"}) {
+		r.fail("ERR the simulator supports only the filter TYPE NORMAL")
+		return
+	}
 	r.execute = func(at sim.Time) any {
 		var lines strings.Builder
 		for _, c := range slices.SortedFunc(maps.Values(r.g.clients), func(a, b *client) int { return a.id - b.id }) {

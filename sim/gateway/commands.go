@@ -64,7 +64,7 @@ var commands = map[string]command{
 	"client|getname": {2, clientName, 0},
 	"client|setinfo": {4, func(*request) {}, 0},
 	"client|id":      {2, func(r *request) { r.finish = func() any { return int64(r.clientID) } }, 0},
-	"client|list":    {2, clientList, 0},
+	"client|list":    {-2, clientList, 0},
 	"hello":          {-1, hello, 0},
 	"command":        {1, func(r *request) { r.reply = r.g.commandInfo }, 0},
 	"multi":          {1, func(r *request) { r.conn.inMulti = true }, 0},
@@ -91,8 +91,18 @@ var commands = map[string]command{
 	"latency|histogram": {-2, func(r *request) {
 		r.execute = func(sim.Time) any { return r.node.LatencyHistogram(lowercase(r.args[2:])...) }
 	}, 0},
-	// The latency monitor is off, as it is by default.
-	"latency|latest": {2, func(r *request) { r.reply = []any{} }, 0},
+	"latency|doctor": {2, func(r *request) {
+		r.execute = func(at sim.Time) any { return r.node.LatencyDoctor(at) }
+	}, 0},
+	"latency|latest": {2, func(r *request) {
+		r.execute = func(sim.Time) any { return r.node.LatencyLatest() }
+	}, 0},
+	"latency|history": {3, func(r *request) {
+		r.execute = func(sim.Time) any { return r.node.LatencyHistory(r.args[2]) }
+	}, 0},
+	"latency|reset": {-2, func(r *request) {
+		r.execute = func(sim.Time) any { return r.node.ResetLatency(lowercase(r.args[2:])...) }
+	}, 0},
 
 	"cluster|info":            {2, topology, 0},
 	"cluster|nodes":           {2, topology, 0},
@@ -229,8 +239,7 @@ func (r *request) prepare() {
 	c := commands[name]
 	switch {
 	case !known:
-		r.fail("ERR unknown command %.60s: the simulator supports inspection and operator commands, "+
-			"and simple reads and writes. See 'simulate serve --help'", resp.Quote(displayName(name)))
+		r.unknown(name)
 	case !isInVersion(name, r.g.cl.Config.Version):
 		r.fail("ERR unknown command '%s': %s does not have it", displayName(name), r.g.cl.Config.Version)
 	case len(r.args) != c.arity && (c.arity > 0 || len(r.args) < -c.arity):
@@ -238,6 +247,32 @@ func (r *request) prepare() {
 	default:
 		r.name = name
 		c.prepare(r)
+	}
+}
+
+// unknown answers a command that is not in the table. For a command that has subcommands, such as LATENCY, both
+// the error and HELP list the supported ones.
+func (r *request) unknown(name string) {
+	container, subcommand, _ := strings.Cut(name, "|")
+	var supported []string
+	for _, other := range slices.Sorted(maps.Keys(commands)) {
+		if strings.HasPrefix(other, container+"|") && isInVersion(other, r.g.cl.Config.Version) {
+			supported = append(supported, displayName(other))
+		}
+	}
+	switch {
+	case len(supported) == 0:
+		r.fail("ERR unknown command %.60s: the simulator supports inspection and operator commands, "+
+			"and simple reads and writes. See 'simulate serve --help'", resp.Quote(displayName(name)))
+	case subcommand == "help":
+		lines := []any{resp.Status("The simulator supports:")}
+		for _, line := range supported {
+			lines = append(lines, resp.Status(line))
+		}
+		r.reply = lines
+	default:
+		r.fail("ERR unknown command %.60s: the simulator supports %s", resp.Quote(displayName(name)),
+			strings.Join(supported, ", "))
 	}
 }
 
@@ -300,7 +335,9 @@ func configGet(r *request) {
 }
 
 // settableParameters are the parameters that [configSet] supports.
-var settableParameters = []string{"maxmemory-policy", "slowlog-log-slower-than", "cluster-slot-stats-enabled"}
+var settableParameters = []string{
+	"maxmemory-policy", "slowlog-log-slower-than", "latency-monitor-threshold", "cluster-slot-stats-enabled",
+}
 
 func configSet(r *request) {
 	switch words := lowercase(r.args[2:]); {
@@ -315,12 +352,19 @@ func configSet(r *request) {
 				return resp.OK
 			}
 		}
+	case words[0] == "latency-monitor-threshold":
+		if millis, ok := r.integer(words[1], 0, 1<<31-1); ok {
+			r.execute = func(sim.Time) any {
+				r.node.SetLatencyThreshold(time.Duration(millis) * time.Millisecond)
+				return resp.OK
+			}
+		}
 	case words[0] == "cluster-slot-stats-enabled" && r.node.Shared().Behavior.SlotStats &&
 		(words[1] == "yes" || words[1] == "no"):
 		r.execute = func(sim.Time) any { r.node.SetSlotStatsEnabled(words[1] == "yes"); return resp.OK }
 	default:
-		r.fail("ERR the simulator can set only maxmemory-policy, slowlog-log-slower-than and, in the versions " +
-			"that have it, cluster-slot-stats-enabled to yes or no")
+		r.fail("ERR the simulator can set only maxmemory-policy, slowlog-log-slower-than, latency-monitor-threshold " +
+			"and, in the versions that have it, cluster-slot-stats-enabled to yes or no")
 	}
 }
 

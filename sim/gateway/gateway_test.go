@@ -3,6 +3,7 @@ package gateway
 import (
 	"reflect"
 	"slices"
+	"strconv"
 	"strings"
 	"testing"
 	"time"
@@ -213,4 +214,47 @@ func TestNewCommandDropsSecrets(t *testing.T) {
 			t.Errorf("got %q, want %q", got, want)
 		}
 	}
+}
+
+// A real server that sleeps for 50, 20, 1100 and 30 ms in two consecutive seconds reports the same numbers.
+func TestLatencyMonitor(t *testing.T) {
+	block := func(at, took time.Duration) fault.Event {
+		return fault.Event{Do: fault.DoSlowCommand, When: fault.When{At: sim.Time(at)}, Duration: took,
+			Nodes: []fault.Selector{{Kind: fault.AtPrimary}}}
+	}
+	const ms = time.Millisecond
+	s := newSession(t, block(100*ms, 70*ms), block(1100*ms, 50*ms), block(1200*ms, 20*ms), block(2000*ms, 30*ms),
+		block(2100*ms, 1100*ms), block(3500*ms, 9*ms))
+	doctor := func(conn int, want string) {
+		t.Helper()
+		if got := s.send(conn, "LATENCY DOCTOR")[0].(string); !strings.Contains(got, want) {
+			t.Errorf("LATENCY DOCTOR does not say %q:\n%s", want, got)
+		}
+	}
+	s.wait(500 * ms)
+	doctor(0, "CONFIG SET latency-monitor-threshold")
+	s.want(0, "CONFIG SET latency-monitor-threshold -1; CONFIG SET latency-monitor-threshold 10; CONFIG GET latency-*",
+		code("ERR"), resp.OK, resp.Map{"latency-monitor-threshold", "10"})
+	doctor(0, "No latency spikes of 10 ms")
+
+	s.wait(3200 * ms)
+	doctor(0, "1. command: 2 latency spikes (average 575 ms, mean deviation 525 ms, period 1.00 s). "+
+		"The worst took 1100 ms.")
+	doctor(1, "monitor is off")
+	now, _ := strconv.ParseInt(s.send(0, "TIME")[0].([]any)[0].(string), 10, 64)
+	s.want(0, "LATENCY HISTORY command; LATENCY HISTORY fork",
+		[]any{[]any{now - 2, int64(50)}, []any{now - 1, int64(1100)}}, []any{})
+	s.want(0, "CONFIG SET slowlog-log-slower-than 60000", resp.OK)
+	doctor(0, "CONFIG SET slowlog-log-slower-than 10000")
+	s.want(0, "CONFIG RESETSTAT; CONFIG SET latency-monitor-threshold 0; LATENCY LATEST", resp.OK, resp.OK,
+		[]any{[]any{"command", now - 1, int64(1100), int64(1100)}})
+	s.want(0, "LATENCY RESET fork; LATENCY RESET; LATENCY LATEST", int64(0), int64(1), []any{})
+}
+
+func TestUnsupportedSubcommands(t *testing.T) {
+	const supported = `: the simulator supports OBJECT ENCODING, OBJECT FREQ`
+	newSession(t).want(0, "OBJECT REFCOUNT bar; OBJECT; MEMORY HELP; CLIENT LIST TYPE pubsub",
+		resp.Error(`ERR unknown command "OBJECT REFCOUNT"`+supported),
+		resp.Error(`ERR unknown command "OBJECT"`+supported),
+		[]any{resp.Status("The simulator supports:"), resp.Status("MEMORY USAGE")}, code("ERR"))
 }

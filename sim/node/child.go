@@ -74,6 +74,7 @@ func (c *childProcess) fork(at sim.Time, bytes int64) sim.Time {
 	c.startedAt = p.spend(at, serverstats.Forks, d)
 	p.usage.Total.Forks++
 	p.usage.Total.LatestFork = d
+	p.sampleLatency(latencyFork, c.startedAt, d)
 	p.reportBlock(at, c.startedAt, wire.BlockedByFork)
 	return c.startedAt
 }

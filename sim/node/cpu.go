@@ -238,4 +238,7 @@ func (n *Node) Block(now sim.Time, d time.Duration) {
 func (n *Node) Stall(now sim.Time, d time.Duration) { n.proc.injectStall(now, wire.EventBlock, 0, d) }
 
 // Fork is like Block, but appears on the timeline as a fork.
-func (n *Node) Fork(now sim.Time, d time.Duration) { n.proc.injectStall(now, wire.EventFork, d, 0) }
+func (n *Node) Fork(now sim.Time, d time.Duration) {
+	n.proc.sampleLatency(latencyFork, now, d)
+	n.proc.injectStall(now, wire.EventFork, d, 0)
+}

@@ -88,6 +88,7 @@ func (db *database) activeExpireCycle(at sim.Time, limit time.Duration, view *sl
 		db.propagateDeletion(d)
 	}
 	db.proc.usage.Total.Expired += uint64(len(expired))
+	db.proc.sampleLatency(latencyExpireCycle, end, end.Sub(at))
 	return db.proc.spendUntil(at, serverstats.Expiration, end)
 }
 
@@ -127,6 +128,7 @@ func (db *database) performEvictions(at sim.Time, buffers int64) (end sim.Time, 
 		db.propagateDeletion(d)
 		db.proc.usage.RecordEviction(d.At, d.Key, d.Elements, d.Duration)
 	}
+	db.proc.sampleLatency(latencyEvictionCycle, end, end.Sub(at))
 	return db.proc.spendUntil(at, serverstats.Eviction, end), full
 }
 

@@ -129,6 +129,9 @@ func (n *Node) ConfigGet(patterns ...string) resp.Map {
 	}
 	add("databases", 1)
 	add("io-threads", env.threading.threads)
+	if env.Outside != nil {
+		add("latency-monitor-threshold", n.proc.latency.threshold.Milliseconds())
+	}
 	add("maxclients", env.Net.Clients.Limit())
 	add("maxmemory", env.Maxmemory)
 	add("maxmemory-policy", n.db.keys.Memory.MaxmemoryPolicy)

@@ -122,7 +122,7 @@ func (d *disk) flushAppendOnlyFile(at sim.Time, db *database, child *childProces
 				return at
 			}
 			d.lastFsync = at // Redis counts this as the start of another fsync.
-			at = d.wait(at, d.fsyncUntil.Sub(at))
+			at = d.wait(at, d.fsyncUntil.Sub(at), latencyPendingFsync)
 		}
 		work := env.Costs.StreamWrite(bytes) - env.Costs.Encryption(bytes) +
 			time.Duration(db.dirty-d.aofDirty)*env.Costs.AOFAppend
@@ -135,7 +135,7 @@ func (d *disk) flushAppendOnlyFile(at sim.Time, db *database, child *childProces
 	case d.unsynced == 0 || env.NoFsyncOnRewrite && child.active:
 		return at
 	case env.AppendFsync == "always":
-		at = d.wait(at, d.fsyncTime(child.usesDisk(db.repl)))
+		at = d.wait(at, d.fsyncTime(child.usesDisk(db.repl)), latencyFsyncAlways)
 	case everysec && at >= d.fsyncUntil && at.Sub(d.lastFsync) >= time.Second:
 		d.fsyncUntil = at.Add(d.fsyncTime(child.usesDisk(db.repl)))
 	default:
@@ -146,9 +146,10 @@ func (d *disk) flushAppendOnlyFile(at sim.Time, db *database, child *childProces
 }
 
 // wait blocks the main thread on the disk.
-func (d *disk) wait(at sim.Time, took time.Duration) sim.Time {
+func (d *disk) wait(at sim.Time, took time.Duration, e latencyEvent) sim.Time {
 	p := d.proc
 	end := p.waitOffCore(at, serverstats.AppendOnlyFile, took)
+	p.sampleLatency(e, end, took)
 	p.reportBlock(at, end, wire.BlockedByFsync)
 	return end
 }

@@ -188,12 +188,13 @@ func (s *commandStats) countExecution(at sim.Time, m *wire.Message, work time.Du
 }
 
 // recordEvent records a scenario event as a call of the named command, in the command statistics
-// and, if it is slow, in the slow log. It does nothing if s is nil.
+// and, if it is slow, in the slow log and the latency monitor. It does nothing if s is nil.
 func (s *commandStats) recordEvent(at sim.Time, took time.Duration, name string) {
 	if s == nil {
 		return
 	}
 	s.count(at, s.named(name), took)
+	s.db.proc.sampleLatency(latencyCommand, at, took)
 	if s.isSlow(took) {
 		s.log(at, took, []any{strings.ToUpper(name)}, "127.0.0.1:0")
 	}
@@ -234,8 +235,11 @@ func (s *commandStats) isSlow(took time.Duration) bool {
 	return s.slowlogAbove >= 0 && took >= s.slowlogAbove
 }
 
+// logIfSlow passes m to the latency monitor and the slow log, each of which has its own threshold.
 func (s *commandStats) logIfSlow(at sim.Time, m *wire.Message) {
-	if p := s.db.proc; s.isSlow(m.ExecTime) {
+	p := s.db.proc
+	p.sampleLatency(latencyCommand, at, m.ExecTime)
+	if s.isSlow(m.ExecTime) {
 		s.log(at, m.ExecTime, slowlogArguments(p.arguments(m)), ClientAddress(m).String())
 	}
 }

@@ -143,6 +143,25 @@ func (p *player) maxLatency(node int) (longest float64) {
 	return longest
 }
 
+// worstSpike follows the instructions of LATENCY DOCTOR, and returns the longest slow command that it then reports,
+// in milliseconds.
+func (p *player) worstSpike(node int) (millis float64) {
+	p.run(node, "%s", regexp.MustCompile(`CONFIG SET \S+ \d+`).FindString(p.run(node, "latency doctor")))
+	p.Skip(1100 * time.Millisecond)
+	if m := regexp.MustCompile(`command: .* worst took (\d+) ms`).
+		FindStringSubmatch(p.run(node, "latency doctor")); m != nil {
+		millis, _ = strconv.ParseFloat(m[1], 64)
+	}
+	return millis
+}
+
+// expectNoSpike checks the debrief's claim that LATENCY DOCTOR finds nothing on the node that has the problem.
+func (p *player) expectNoSpike(node int) {
+	if millis := p.worstSpike(node); millis > 0 || !strings.Contains(p.game.Cause, "LATENCY DOCTOR") {
+		p.t.Errorf("LATENCY DOCTOR reports a spike of %.0f ms, and the debrief says:\n%s", millis, p.game.Cause)
+	}
+}
+
 // hotSlots turns on a node's slot statistics, and returns its five hottest slots.
 func (p *player) hotSlots(node int) (hottest []string) {
 	p.run(node, "config set cluster-slot-stats-enabled yes")
@@ -229,6 +248,7 @@ var solutions = map[string]struct{ investigate, wrong, right func(*player) }{
 	"hot-counter": {
 		investigate: func(p *player) {
 			node := p.busiest()
+			p.expectNoSpike(node)
 			p.Expect(p.cli, node, "info commandstats", "cmdstat_incr")
 			p.run(node, "config set maxmemory-policy allkeys-lfu")
 			p.Skip(time.Second)
@@ -252,6 +272,9 @@ var solutions = map[string]struct{ investigate, wrong, right func(*player) }{
 	"big-key": {
 		investigate: func(p *player) {
 			node := p.highest("slowlog len", "")
+			if p.outlier(p.worstSpike) != node {
+				p.t.Error("LATENCY DOCTOR and SLOWLOG disagree about the node")
+			}
 			p.found(`hgetall\s+(\S+)`, p.run(node, "slowlog get 1"))
 			p.found(`Biggest +hash found ['"]+([\w:]+)`, p.run(node, "--bigkeys"))
 			p.Expect(p.cli, node, "object encoding "+p.target, "hashtable")
@@ -265,6 +288,7 @@ var solutions = map[string]struct{ investigate, wrong, right func(*player) }{
 			if micros := p.maxLatency(node); micros < 50_000 {
 				p.t.Errorf("the burst delays a command by only %.0f µs", micros)
 			}
+			p.expectNoSpike(node)
 			counts := p.shell("client list", "PORT", p.Port(node))
 			job := regexp.MustCompile(`\b\d{3,} addr=(\S+)`).FindAllStringSubmatch(counts, -1)
 			if len(job) != 1 {

@@ -33,7 +33,8 @@ func FuzzGateway(f *testing.F) {
 		"@2\nreadonly\nget b\ncluster failover takeover\nmulti\ncluster delslots 1\ncluster addslots 1\n" +
 			"cluster bumpepoch\nexec\n",
 		"config set slowlog-log-slower-than 0\nconfig set maxmemory-policy allkeys-lfu\nobject freq b\n" +
-			"slowlog get -1\nlatency histogram\n" +
+			"slowlog get -1\nlatency histogram\nconfig set latency-monitor-threshold 1\nlatency doctor\n" +
+			"latency history command\nlatency reset fork\nlatency help\n" +
 			"cluster slot-stats orderby key-count limit 1 asc\n*2\r\n$4\r\necho\r\n$1\r\n\xff\r\n",
 		"hello 3 setname a\ncommand\nclient id\nclient list\nrole\ntime\nobject encoding h\nconfig resetstat\n" +
 			"config set cluster-slot-stats-enabled yes\ncluster slot-stats orderby cpu-usec\ninfo all\n@2\nrole\n",

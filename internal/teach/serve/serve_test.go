@@ -128,7 +128,7 @@ func structure(reply any) string {
 func TestRepliesMatchRealServers(t *testing.T) {
 	tier.Slow(t)
 	const script = `=ping; =ping a; =echo a; =select 0; select 1; =readonly; =readwrite; =asking; =client getname
-		=client setname a; =client getname; client id; client list; =hello 4
+		=client setname a; =client getname; client id; client list; client list type normal; =hello 4
 		role; time; =exec; =discard
 		=get b; =set b xxx; =get b; =strlen b; =type b; =type {b}c; =ttl b; =ttl {b}c; =set {b}t x ex 100; ttl {b}t
 		=incr {b}n; =mget b {b}c; =exists b {b}c; =mget b c; get a; =hlen b; =llen b; =scard b; =zcard b; =xlen b
@@ -138,6 +138,9 @@ func TestRepliesMatchRealServers(t *testing.T) {
 		dbsize; scan 0; scan x; scan 0 count; scan 0 count 9223372036854775807
 		info; info cpu; =info nothing; =slowlog reset; =slowlog len; =slowlog get
 		=config set slowlog-log-slower-than 0; =ping; slowlog get 1
+		latency doctor; =config get latency-monitor-threshold; config set latency-monitor-threshold -1
+		=config set latency-monitor-threshold 60000; =config get latency-monitor-threshold; latency doctor
+		=latency history command; =latency history; =latency reset; =latency reset fork; latency nonsense
 		=latency latest; latency histogram; latency histogram get; =config resetstat; =latency histogram get
 		cluster info; cluster nodes; cluster slots; cluster shards; cluster myid; =cluster keyslot b
 		=config get cluster-slot-stats-enabled; cluster slot-stats orderby cpu-usec; =cluster slot-stats slotsrange 2 2
