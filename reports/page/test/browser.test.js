@@ -528,7 +528,7 @@ test("progress in the lessons survives a reload until it is reset", async () => 
   await waitUntilReady(page);
   assert.match(page.url(), /#checkout$/);
   assert.deepEqual(await finishedLessons(page), ["#stale", "#checkout"]);
-  assert.match(await shown(".figure-caption.feedback").innerText(), /^Fixed/);
+  assert.match(await shown("figure .feedback:visible").innerText(), /^Fixed/);
   assert.equal(await shown(":is(.spoiler[hidden], .give-up)").count(), 0);
   await visit("customer");
   await page.locator("[data-lesson=customer] .takeaway").waitFor();
