@@ -1,7 +1,12 @@
 // Package scenarios holds the scenario files that ship with hotslot.
 package scenarios
 
-import "embed"
+import (
+	"embed"
+	"io/fs"
+	"slices"
+	"strings"
+)
 
 // FS contains every shipped scenario, the recordings they replay, and the lessons.
 // Paths are relative to this directory, such as "hot-counter.toml" and
@@ -26,7 +31,15 @@ func Directories() []Directory {
 	}
 }
 
-// Featured returns the names of the examples that lists show first, in that order.
-func Featured() []string {
-	return []string{"hot-counter", "hash-tag-abuse", "batch-burst", "failover", "resharding"}
+// Examples returns the names of the scenarios at the top level of [FS], which make up the gallery. The featured
+// ones come first.
+func Examples() []string {
+	names := []string{"hot-counter", "hash-tag-abuse", "batch-burst", "failover", "resharding"}
+	files, _ := fs.Glob(FS, "*.toml") // the pattern is valid
+	for _, file := range files {
+		if name := strings.TrimSuffix(file, ".toml"); !slices.Contains(names, name) {
+			names = append(names, name)
+		}
+	}
+	return names
 }

@@ -14,13 +14,10 @@ import (
 // builtinNames returns the names of the built-in scenarios, such as "hot-counter"
 // and "lessons/counter". The examples come first, led by the featured ones.
 func builtinNames() []string {
-	top, _ := fs.Glob(scenarios.FS, "*"+scenarioExt) // the patterns are valid
-	nested, _ := fs.Glob(scenarios.FS, "*/*"+scenarioExt)
-	names := scenarios.Featured()
-	for _, file := range slices.Concat(top, nested) {
-		if name := strings.TrimSuffix(file, scenarioExt); !slices.Contains(names, name) {
-			names = append(names, name)
-		}
+	names := scenarios.Examples()
+	nested, _ := fs.Glob(scenarios.FS, "*/*"+scenarioExt) // the pattern is valid
+	for _, file := range nested {
+		names = append(names, strings.TrimSuffix(file, scenarioExt))
 	}
 	return names
 }

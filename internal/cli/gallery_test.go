@@ -2,7 +2,6 @@ package cli
 
 import (
 	"fmt"
-	"path"
 	"regexp"
 	"slices"
 	"strings"
@@ -15,15 +14,12 @@ import (
 	"hotslot/reports"
 	"hotslot/reports/plots"
 	"hotslot/result"
+	"hotslot/scenarios"
 )
-
-func exampleNames() []string {
-	return slices.DeleteFunc(builtinNames(), func(name string) bool { return path.Dir(name) != "." })
-}
 
 func TestExamplesAreShort(t *testing.T) {
 	const maxLines = 60
-	for _, name := range exampleNames() {
+	for _, name := range scenarios.Examples() {
 		s, err := readBuiltin(name+scenarioExt, scenario.Options{})
 		if err != nil {
 			t.Fatal(err)
@@ -50,7 +46,7 @@ Run one, or copy it and enter your own numbers:
     simulate run hot-counter --out out
     simulate init my.toml --from hot-counter
 `)
-	for _, name := range exampleNames() {
+	for _, name := range scenarios.Examples() {
 		r := runExample(t, name)
 		chart := plots.ForResult(r)[0]
 		svg, err := chart.SVG()
