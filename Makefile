@@ -18,7 +18,7 @@ FUZZTIME ?= 5m
 # The profile for optimized builds, or "off". It is not named default.pgo, which would slow down every first build.
 export PGO ?= cmd/simulate/release.pgo
 
-.PHONY: help build build-pgo test test-slow race fmt lint cross-check cross-build vulncheck generate scenarios validate conform swarm scoreboard realbench advice-check import-check java-check client-check review-check review-accuracy determinism page-test fuzz bench pgo snapshot slurm-check e2e module-path
+.PHONY: help build build-pgo test test-slow race fmt lint cross-check cross-build vulncheck generate scenarios site validate conform swarm scoreboard realbench advice-check import-check java-check client-check review-check review-accuracy determinism page-test fuzz bench pgo snapshot slurm-check e2e module-path
 
 help: ## List the targets
 	@sed -nE 's/^([a-z0-9-]+):.*## /\1\t/p' Makefile | expand -t 17
@@ -69,6 +69,10 @@ generate: ## Update the page bundle, the generated docs and the golden files
 
 scenarios: build ## Check the thresholds of every shipped scenario
 	.ci/run-scenarios ./simulate
+
+site: build ## Build a static web site with the lessons and the examples' interactive reports in out/site
+	rm -rf out/site
+	$(call dev,site) -out out/site
 
 validate: ## Compare the simulator with measurements of real servers, as in: make validate FLAGS='-out out/validation'
 	$(call dev,validate) $(FLAGS)

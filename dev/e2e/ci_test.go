@@ -237,7 +237,7 @@ func TestExample(t *testing.T) {
 // TestActionLint checks the action with actionlint, which reads only
 // workflows: once through the documented workflow, which covers the action's
 // metadata, and once with its steps inlined, which covers the steps.
-// It also checks this repository's own workflow.
+// It also checks this repository's own workflows.
 func TestActionLint(t *testing.T) {
 	guide, err := os.ReadFile(filepath.Join(root(t), "docs/guides/ci.md"))
 	if err != nil {
