@@ -123,17 +123,21 @@ func (m *Main) writeLessons(ctx context.Context, source fs.FS, dir outdir.Dir) e
 		return err
 	}
 	var engine *page.Engine
+	var engineErr error
 	if m.Engine != nil {
-		engine, err = m.Engine(ctx, m.Stderr)
-		if ctx.Err() != nil {
-			return ctx.Err()
-		} else if err != nil {
-			m.warn("the lessons will have no sliders and no full reports: %v", err)
-		}
+		engine, engineErr = m.Engine(ctx, m.Stderr)
+	}
+	if ctx.Err() != nil {
+		return ctx.Err()
 	}
 	var html bytes.Buffer
-	if err := page.Lessons(&html, all, engine); err != nil {
+	switch err := page.Lessons(&html, all, engine); {
+	case errors.Is(err, page.ErrNeedsEngine) && engineErr != nil:
+		return fmt.Errorf("%w: %w", err, engineErr)
+	case err != nil:
 		return err
+	case engineErr != nil:
+		m.warn("the lessons will not link to full reports, which need the simulator for the browser: %v", engineErr)
 	}
 	_, err = dir.Add([]outdir.File{{Name: lessonsFile, Data: html.Bytes()}})
 	return err

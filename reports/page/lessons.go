@@ -2,8 +2,10 @@ package page
 
 import (
 	_ "embed"
+	"errors"
 	"html/template"
 	"io"
+	"slices"
 
 	"hotslot/reports/page/figure"
 )
@@ -15,9 +17,17 @@ var (
 	lessonsStylesheet template.CSS
 )
 
-// Lessons writes a page of interactive lessons. If engine is nil, the figures only play
-// back recorded runs, and the lessons do not link to full reports.
+// ErrNeedsEngine is returned by [Lessons] if a figure has live controls and there is no engine.
+var ErrNeedsEngine = errors.New("the lessons have live controls, which need the simulator for the browser")
+
+// Lessons writes a page of interactive lessons. If engine is nil, the lessons do not link to
+// full reports. If they also have live controls, Lessons writes nothing and returns [ErrNeedsEngine].
 func Lessons(w io.Writer, lessons []*Lesson, engine *Engine) error {
+	for _, lesson := range lessons {
+		if engine == nil && slices.ContainsFunc(lesson.Figures, func(f *figure.Figure) bool { return f.Live != nil }) {
+			return ErrNeedsEngine
+		}
+	}
 	d := &document{Title: "Learn Redis Cluster", Script: lessonsScript, Style: lessonsStylesheet,
 		PlainText: "The figures and quizzes in these lessons need JavaScript.", Lessons: lessons}
 	d.setEngine(engine)

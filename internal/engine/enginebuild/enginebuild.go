@@ -57,7 +57,7 @@ var buildFlags = []string{
 }
 
 // ErrNoToolchain is returned if the engine must be built but Go is not installed.
-var ErrNoToolchain = errors.New("building it requires Go, which is not in PATH. Install Go, or use a release binary")
+var ErrNoToolchain = errors.New("building it requires Go, which is not in PATH. Install it from https://go.dev/dl")
 
 // IsPrebuilt reports whether the program includes the engine for source, as a release does.
 func IsPrebuilt(source fs.FS) bool {

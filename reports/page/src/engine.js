@@ -50,7 +50,8 @@ export class Engine {
    * Runs a request. files maps the path of each file that the request reads to its contents.
    *
    * Resolves to {args, elapsedMs} plus one of content, stories, view or error, or to undefined if the
-   * request was canceled or superseded.
+   * request was canceled or superseded. If the worker fails, resolves to {error, hasStopped: true}.
+   * Rejects if the browser cannot compile the engine.
    */
   async run(request, files) {
     const call = Symbol();
@@ -70,6 +71,7 @@ export class Engine {
       worker.onerror = ({ message }) => {
         resolve({
           error: `The simulator stopped (${message}). The run may need more memory than the browser allows. Try it on the command line.`,
+          hasStopped: true,
         });
         this.cancel();
       };

@@ -8,7 +8,7 @@
 import { byId } from "./dom.js";
 import { decompressText } from "./encoding.js";
 import { Engine, hasEngine } from "./engine.js";
-import { Course } from "./lessons/course.js";
+import { CANNOT_SIMULATE, Course } from "./lessons/course.js";
 import { ReportPage } from "./report-page.js";
 
 /** Returns the lesson whose report the URL asks for, if there is one and the page can simulate it. */
@@ -28,7 +28,9 @@ async function showReport({ id, title, file, scenario }) {
   addEventListener("hashchange", () => location.reload());
 
   const engine = new Engine({ interruptible: false });
-  const { content, error } = await engine.run({ file, seeds: 1, record: true }, { [file]: scenario });
+  const { content, error } = await engine
+    .run({ file, seeds: 1, record: true }, { [file]: scenario })
+    .catch(() => ({ error: CANNOT_SIMULATE }));
   status.textContent = error ?? "";
   if (error) return;
   byId("page").hidden = false;

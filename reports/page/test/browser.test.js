@@ -839,6 +839,35 @@ test("the reader can fix hot slots by adding a primary and moving them", async (
   assert.match(await first.innerText(), /You solved it earlier/);
 });
 
+test("each live figure of a lesson says so if the browser cannot run the simulator", async () => {
+  const obstacles = {
+    "no WebAssembly": () => delete window.WebAssembly,
+    "a worker that fails": () => {
+      Worker.prototype.postMessage = function () {
+        setTimeout(() => this.dispatchEvent(new Event("error")));
+      };
+    },
+  };
+  const page = await open("lessons", { fragment: "#thread", reducedMotion: "reduce" });
+  for (const [name, obstacle] of Object.entries(obstacles).reverse()) {
+    await page.addInitScript(obstacle);
+    await reload(page);
+    await page.getByRole("alert").first().waitFor();
+    const notices = await page
+      .locator("[data-lesson=thread] figure")
+      .evaluateAll((figures) =>
+        figures.map((figure) => /cannot start.*WebAssembly/.test(figure.previousElementSibling.textContent)),
+      );
+    assert.deepEqual(notices, [false, true, false, true], name);
+    assert.equal(await page.locator(".slider:not([inert] *)").count(), 0, name);
+  }
+  const last = page.locator("[data-lesson=thread] figure").last();
+  await last.getByRole("button", { name: "2", exact: true }).click(); // Recorded options still work.
+  assert.match(await last.innerText(), /primary 1/);
+  await page.click("#course-report");
+  await waitForText(page, "#report-banner", "cannot start");
+});
+
 test("a link to an unknown lesson or report shows the first lesson and says so", async () => {
   const page = await open("lessons", { fragment: "#report=nope", reducedMotion: "reduce" });
   for (const [fragment, lesson, isBad] of [

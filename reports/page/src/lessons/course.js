@@ -4,6 +4,10 @@ import { isDark, systemDarkMode } from "../theme.js";
 import { Figure } from "./figure.js";
 import { Progress } from "./progress.js";
 
+/** Explains an engine that does not start. */
+export const CANNOT_SIMULATE =
+  "The simulator cannot start in this browser. It needs WebAssembly and web workers, so allow them for this page, or try another browser.";
+
 /** Shows one lesson at a time. The text of all lessons is already in the document. */
 export class Course {
   #lessons;
@@ -12,7 +16,7 @@ export class Course {
   #figures = []; // The figures of each lesson that has been opened.
   #current = -1;
   #engine = new Engine({ interruptible: false });
-  #isEngineWarm = false;
+  #firstRun; // Resolves to the engine's first response, which shows whether it works in this browser.
   #simulations = Promise.resolve(); // Settles when the figures' requests to the engine are done.
   #wide = matchMedia("(min-width: 68rem)"); // Must match lessons.css.
 
@@ -146,7 +150,7 @@ export class Course {
   #simulate(request, files) {
     this.#simulations = this.#simulations
       .then(() => this.#engine.run(request, files))
-      .catch(({ message }) => ({ error: `The simulator could not start (${message}).` }));
+      .catch(() => ({ error: CANNOT_SIMULATE, hasStopped: true }));
     return this.#simulations;
   }
 
@@ -176,15 +180,17 @@ export class Course {
     );
     if (this.#isRecorded(index, "revealed")) this.#revealSpoilers(index);
 
-    const simulate = hasEngine() && ((figure) => this.#simulate({ file, figure }, { [file]: scenario }));
+    const simulate = (figure) => this.#simulate({ file, figure }, { [file]: scenario });
     // The engine's first run is several times slower than later ones, so get it over with.
     const firstLive = figures?.find(({ live }) => live);
-    if (simulate && firstLive && !this.#isEngineWarm) {
-      this.#isEngineWarm = true;
-      simulate({ source: firstLive.live.source, selection: firstLive.controls.map(() => 0) });
-    }
+    if (firstLive)
+      this.#firstRun ??= simulate({
+        source: firstLive.live.source,
+        selection: firstLive.controls.map(() => 0),
+      });
     const elements = article.querySelectorAll("figure");
     return (figures ?? []).map((data, i) => {
+      if (data.live) this.#firstRun.then(({ hasStopped }) => hasStopped && disableLiveControls(elements[i]));
       const wasSolved = this.#isRecorded(index, `solved-${i}`);
       const onSolved = () => {
         this.#record(index, `solved-${i}`);
@@ -193,6 +199,13 @@ export class Course {
       return new Figure(elements[i], data, `${id}-${i}`, { onSolved, wasSolved, simulate });
     });
   }
+}
+
+/** Tells the reader that a figure's live controls do not work, and turns them off. */
+function disableLiveControls(figure) {
+  const heading = el("b", {}, "The live controls below do not work. ");
+  figure.before(el("p", { class: "feedback bad", role: "alert" }, heading, CANNOT_SIMULATE));
+  for (const controls of figure.querySelectorAll(".live")) controls.inert = true;
 }
 
 /** Makes the lines in an element wrap only at spaces and after commas, and not at hyphens or slashes. */

@@ -59,14 +59,13 @@ export class Figure {
   #caption = el("p", { class: "figure-caption" });
 
   /**
-   * onSolved is called when the reader meets the figure's goal, and wasSolved is true if that happened
-   * on an earlier visit. simulate takes a figures.Request
-   * and returns the engine's response. If it is not set, the figure has no live controls.
+   * onSolved is called when the reader meets the figure's goal, and wasSolved is true if that happened on an
+   * earlier visit. simulate takes a figuresim.Request and returns the engine's response.
    */
   constructor(element, data, id, { onSolved, wasSolved, simulate }) {
     this.#element = element;
     this.#simulate = simulate;
-    if (data.live && simulate) {
+    if (data.live) {
       const now = () => this.#playback.hold();
       this.#live = new LiveControls(data.live, id, data.views[0].animation, now, () => this.#update());
     }
