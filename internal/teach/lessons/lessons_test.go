@@ -98,7 +98,7 @@ func TestThreadExecutesOneRequestAtATime(t *testing.T) {
 // show it before the reader loses interest.
 func TestQueuesGrowQuickly(t *testing.T) {
 	for lesson, indexes := range map[string][]int{
-		"incident": {3, 4}, "tags": {3}, "thread": {1, 3}, "counter": {0, 2}, "reads": {0, 1}, "slots": {0, 1},
+		"incident": {3, 5}, "tags": {3}, "thread": {1, 3}, "counter": {0, 2}, "reads": {0, 1}, "slots": {0, 1},
 	} {
 		for _, index := range indexes {
 			f := builtinFigure(t, lesson, index)
