@@ -55,7 +55,8 @@ type Tenant struct {
 // A Slot is a hash slot that the reader can move.
 type Slot struct {
 	Number int `json:"number"`
-	Owner  int `json:"owner"` // number of the primary
+	Owner  int `json:"-"`    // number of the primary
+	Home   int `json:"home"` // number of the primary that owns it unless the reader has moved it
 }
 
 // A Control lets the reader choose one of several options.

@@ -479,22 +479,25 @@ test("lessons fit in one file with the engine", () => {
   assert.ok(statSync(pageFile("lessons")).size < 6e6);
 });
 
+// A 1366×768 laptop, less the browser's toolbars, and two phones.
+const SCREENS = [
+  { width: 1366, height: 660 },
+  { width: 390, height: 844 },
+  { width: 360, height: 740 },
+];
+
 test("every lesson and exercise can be completed", async () => {
   const page = await open("lessons", { reducedMotion: "reduce", bypassCSP: true });
   await page.addScriptTag({ content: axeCore.source });
   const lessons = contentOf(readFileSync(pageFile("lessons"), "utf8"));
   assert.equal(lessons.length, 15);
   for (const [i, { id }] of lessons.entries()) {
-    // Alternate between a light desktop and a dark phone, and check the layout of both.
-    const sizes = [
-      { width: 1280, height: 850 },
-      { width: 375, height: 700 },
-    ];
+    // Alternate between a light desktop and a dark phone, and check the layout on every screen.
     await page.emulateMedia({ colorScheme: i % 2 ? "light" : "dark" });
     const article = page.locator(`article[data-lesson=${id}]`);
     await article.waitFor();
     assert.deepEqual(await article.evaluate(completeLesson), [], id);
-    for (const size of i % 2 ? sizes.toReversed() : sizes) {
+    for (const size of i % 2 ? SCREENS.toReversed() : SCREENS) {
       await page.setViewportSize(size);
       assert.deepEqual(await article.evaluate(checkLayout), [], `${id} at ${size.width} px`);
     }
@@ -825,7 +828,7 @@ test("the reader can fix hot slots by adding a primary and moving them", async (
   await expectBoard(["", "acme initech", "globex"], false);
   await page.keyboard.press("ArrowLeft"); // The slot has kept the focus.
   await expectBoard(["acme", "initech", "globex"], true);
-  await first.getByRole("button", { name: "Remove one" }).click();
+  await first.getByRole("button", { name: "Remove a primary" }).click();
   await expectBoard(["acme", "globex initech"], false);
 
   // A recorded option keeps the reader's other changes.
@@ -837,6 +840,110 @@ test("the reader can fix hot slots by adding a primary and moving them", async (
   await reload(page);
   assert.deepEqual(await finishedLessons(page), ["#slots"]);
   assert.match(await first.innerText(), /You solved it earlier/);
+});
+
+test("a lesson's figure still fits on the screen when its live controls have made it grow", async () => {
+  const page = await open("lessons", { reducedMotion: "reduce" });
+  const problems = [];
+  for (const { id, figures } of contentOf(readFileSync(pageFile("lessons"), "utf8"))) {
+    const growing = [...figures.keys()].filter(
+      (i) => figures[i].live?.max_added || figures[i].live?.send?.length > 1,
+    );
+    if (growing.length === 0) continue;
+    await page.evaluate((hash) => location.assign(hash), `#${id}`);
+    const article = page.locator(`[data-lesson=${id}]`);
+    await article.waitFor();
+    // Set the sliders to their maximum, add all primaries, and send every key.
+    await article.evaluate((element) => {
+      for (const slider of element.querySelectorAll(".slider input")) {
+        slider.value = slider.max;
+        slider.dispatchEvent(new Event("input"));
+      }
+      for (const add of element.querySelectorAll(".live .row button:first-child"))
+        while (add.ariaDisabled !== "true") add.click();
+      for (const send of element.querySelectorAll(".send button")) send.click();
+    });
+    await article.locator("[aria-busy=true]").first().waitFor({ state: "detached" });
+    for (const size of SCREENS) {
+      await page.setViewportSize(size);
+      await page.evaluate(() => new Promise(requestAnimationFrame)); // Figures are redrawn in that frame.
+      for (const i of growing) {
+        const { height } = await article.locator("figure").nth(i).boundingBox();
+        if (height > size.height)
+          problems.push(`${id}: figure ${i} is ${height} px tall at ${size.width} px`);
+      }
+    }
+  }
+  assert.deepEqual(problems, []);
+});
+
+test("a lesson can be finished with only a keyboard, and nothing moves if motion is reduced", async () => {
+  const page = await open("lessons", { fragment: "#slots", reducedMotion: "reduce" });
+  const [first, second] = await page.locator("[data-lesson=slots] figure").all();
+  /** Moves the focus to an element with Tab or Shift+Tab, and presses keys there. */
+  const pressAt = async (locator, ...keys) => {
+    const nextKey = (target) =>
+      target !== document.activeElement &&
+      (target.compareDocumentPosition(document.activeElement) & Node.DOCUMENT_POSITION_FOLLOWING
+        ? "Shift+Tab"
+        : "Tab");
+    for (let i = 0; i <= 60; i++) {
+      const key = await locator.evaluate(nextKey);
+      if (!key) break;
+      assert.ok(i < 60, `the keyboard cannot reach ${locator}`);
+      await page.keyboard.press(key);
+    }
+    for (const key of keys) await page.keyboard.press(key);
+  };
+  await pressAt(page.locator("#skip"), "Enter");
+  await pressAt(first.getByLabel("Add a primary"), "Enter");
+  await pressAt(first.locator("[id$=slot-acme]"), "ArrowLeft");
+  await pressAt(first.locator("[id$=slot-globex]"), "Space");
+  await pressAt(first.locator("[id$=primary-2]"), "Enter");
+  await first.getByText("Solved.", { exact: true }).waitFor();
+  assert.equal(await first.locator(".toggle").innerText(), "Play");
+  await pressAt(second.getByLabel("Load from acme"), "Home", "ArrowRight");
+  await second.getByText("Solved.", { exact: true }).waitFor();
+  await pressAt(page.locator("[data-lesson=slots] [data-correct]"), "Space");
+  assert.deepEqual(await finishedLessons(page), ["#slots"]);
+});
+
+test("moving a slot shows the loads at once, and does not restart the lesson's animation", async () => {
+  const page = await open("lessons", { fragment: "#slots" });
+  const figure = page.locator("[data-lesson=slots] figure").first();
+  const time = figure.getByLabel("Simulated time");
+  await time.fill("120");
+  const labels = await figure.evaluate((element) => {
+    element.querySelector(".row button").click();
+    element
+      .querySelector("[id$=slot-acme]")
+      .dispatchEvent(new KeyboardEvent("keydown", { key: "ArrowRight" }));
+    return [...element.querySelectorAll(".column > button")].map(({ textContent }) => textContent);
+  });
+  assert.match(labels.join(), /^primary 0 1\dk.*primary 1 1[01]\dk.*primary 2 [45]\dk/);
+  await statAfterChange(figure, "Busiest");
+  assert.deepEqual([await time.inputValue(), await figure.locator(".toggle").innerText()], ["120", "Play"]);
+
+  // An animation that has stopped at the end of an overload plays again once the overload is gone.
+  await time.fill("199");
+  await figure.locator(".toggle").click();
+  await figure.getByRole("button", { name: "Continue" }).waitFor();
+  await figure.locator("[id$=slot-globex]").press("ArrowLeft");
+  await figure.getByRole("button", { name: "Pause" }).waitFor();
+});
+
+test("a lesson's redirects and resent requests differ in color", async () => {
+  const page = await open("lessons", { fragment: "#retries", reducedMotion: "reduce" });
+  const colors = await page
+    .locator("[data-lesson=retries] .key .marker")
+    .first()
+    .evaluate((marker) =>
+      ["ASK", "MOVED", "resent", "read", "write", "migration"].map((kind) => {
+        marker.setAttribute("class", `marker ${kind}`);
+        return getComputedStyle(marker).fill;
+      }),
+    );
+  assert.equal(new Set(colors).size, colors.length);
 });
 
 test("each live figure of a lesson says so if the browser cannot run the simulator", async () => {

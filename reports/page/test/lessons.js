@@ -1,7 +1,7 @@
 // Functions that browser.test.js runs inside the lessons page. Each takes a lesson's <article> and
 // returns a list of problems. They cannot refer to anything outside their own bodies.
 
-/** Uses every recorded option, tool and quiz of a lesson. */
+/** Uses every recorded option, tool and quiz of a lesson. The browser must prefer reduced motion. */
 export function completeLesson(article) {
   const problems = [];
   const check = (ok, problem) => ok || problems.push(problem);
@@ -22,6 +22,8 @@ export function completeLesson(article) {
   for (const [i, figure] of all(article, "figure").entries()) {
     const appearance = () => figure.textContent + figure.querySelector("svg")?.innerHTML;
     const playThrough = () => {
+      const isPlaying = all(figure, "button").some((button) => button.textContent === "Pause");
+      check(!isPlaying && document.getAnimations().length === 0, `figure ${i} moves by itself`);
       const slider = figure.querySelector(".transport [type=range]");
       const frames = new Set();
       for (let value = 0; slider && value <= slider.max; value += 10) {
@@ -71,7 +73,10 @@ export function completeLesson(article) {
   return problems;
 }
 
-/** Checks that the lesson fits the window, begins with a picture, and has no overlapping labels. */
+/**
+ * Checks that the lesson is no wider than the window and begins with a picture, and that each figure fits
+ * on the screen and has no overlapping labels, with any of its options.
+ */
 export async function checkLayout(article) {
   await new Promise(requestAnimationFrame); // Figures are redrawn in the frame after a resize.
   const problems = [];
@@ -92,7 +97,10 @@ export async function checkLayout(article) {
     }
   }
 
-  const findOverlaps = (figure) => {
+  const checkFigure = (figure, i) => {
+    const isStepThrough = figure.querySelector(".picture.failover"); // Its narration continues below the screen.
+    if (figure.offsetHeight > innerHeight && !isStepThrough)
+      problems.push(`figure ${i} is ${figure.offsetHeight} px tall`);
     const labels = [...figure.querySelectorAll("svg text:not(.marker text)")]
       .filter((label) => label.textContent)
       .map((label) => [label.textContent, label.getBoundingClientRect()]);
@@ -101,11 +109,11 @@ export async function checkLayout(article) {
         if (a.left < b.right && b.left < a.right && a.top + 2 < b.bottom && b.top + 2 < a.bottom)
           problems.push(`"${name}" overlaps "${other}"`);
   };
-  for (const figure of article.querySelectorAll("figure")) {
-    findOverlaps(figure);
+  for (const [i, figure] of article.querySelectorAll("figure").entries()) {
+    checkFigure(figure, i);
     for (const button of figure.querySelectorAll(".options button")) {
       button.click();
-      findOverlaps(figure);
+      checkFigure(figure, i);
     }
   }
   return [...new Set(problems)];

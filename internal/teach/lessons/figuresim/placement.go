@@ -41,7 +41,7 @@ func place(s *scenario.Settings, tenants []string, owners map[string]int, primar
 		}
 		if !strings.Contains(tag, "%") {
 			slot := slots.Of(pattern)
-			tenant.Slot = &figure.Slot{Number: int(slot), Owner: int(table[slot])}
+			tenant.Slot = &figure.Slot{Number: int(slot), Owner: int(table[slot]), Home: int(table[slot])}
 			if owner, isMoved := owners[name]; isMoved && 0 <= owner && owner < primaries {
 				tenant.Slot.Owner = owner
 			}

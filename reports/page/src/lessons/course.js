@@ -40,13 +40,16 @@ export class Course {
     systemDarkMode.addEventListener("change", labelThemeButton);
     labelThemeButton();
 
-    // Phones fire resize events while scrolling, so redraw only if the width has changed.
-    let width = innerWidth;
+    // Phones fire resize events while scrolling, but those leave the size of the root element as it is.
+    const measure = () => `${innerWidth}x${document.documentElement.clientHeight}`;
+    let size = measure();
     addEventListener("resize", () => {
-      if (innerWidth === width) return;
-      width = innerWidth;
-      byId("contents").open = this.#wide.matches;
+      if (measure() === size) return;
+      size = measure();
       this.#redraw();
+    });
+    this.#wide.addEventListener("change", () => {
+      byId("contents").open = this.#wide.matches;
     });
   }
 
@@ -89,7 +92,7 @@ export class Course {
   }
 
   #redraw() {
-    for (const figure of this.#figures[this.#current]) figure.draw();
+    for (const figure of this.#figures[this.#current] ?? []) figure.draw();
   }
 
   /** Returns the name under which a fact about a lesson is saved. An edited lesson starts afresh. */
@@ -121,9 +124,11 @@ export class Course {
   /** Shows the steps that explain an exercise. */
   #revealSpoilers(index) {
     const article = this.#articles[index];
+    if (!article.querySelector(".spoiler[hidden]")) return;
     for (const section of article.querySelectorAll(".spoiler")) section.hidden = false;
     article.querySelector(".give-up")?.remove();
     this.#record(index, "revealed");
+    this.#redraw(); // A hidden figure has no size.
   }
 
   #setUpQuiz(index, quiz, number) {

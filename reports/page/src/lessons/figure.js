@@ -84,43 +84,47 @@ export class Figure {
       ),
     );
     const picture = el("div", { class: `picture ${data.type}` });
+    const controls = data.controls.map(({ label }, i) =>
+      el(
+        "fieldset",
+        { class: data.is_goal ? "options fixes" : "options" },
+        el("legend", {}, label),
+        el("div", {}, this.#buttons[i]),
+      ),
+    );
+    // The results follow the controls, so that the reader sees both, even if the picture is cut off.
+    const results = el(
+      "div",
+      { role: "status" },
+      data.live?.has_goal && this.#task,
+      data.is_goal && this.#caption,
+      this.#stats,
+    );
+    const panel = el("div", { class: "panel" }, controls, this.#live?.element, this.#error);
+    const hasControls = panel.querySelector("button, input") !== null;
+    if (hasControls) panel.append(results);
+    element.classList.toggle("has-panel", hasControls);
     setChildren(
       element,
-      data.controls.map(({ label }, i) =>
-        el(
-          "fieldset",
-          { class: data.is_goal ? "options fixes" : "options" },
-          el("legend", {}, label),
-          this.#buttons[i],
-        ),
-      ),
-      // The outcome of a fix belongs next to its button, because a phone cannot show both it and the picture.
-      data.is_goal && el("div", { role: "status" }, this.#caption),
-      this.#live?.element,
-      this.#live && data.live.has_goal && this.#task,
-      this.#error,
+      panel,
       el("div", { class: "stage" }, picture, this.#busy),
-      el("div", { role: "status" }, this.#stats, !data.is_goal && this.#caption),
+      !hasControls && results,
+      !data.is_goal && el("div", { role: "status" }, this.#caption),
     );
     this.#drawPicture = PICTURES[data.type](picture, data, id, this.#live);
     this.draw();
     if (this.#live && this.#playback) this.#playback.onContinue = () => this.#live.continue();
   }
 
-  /** Draws the selected view at the current width. */
+  /** Draws the selected view at the current size. */
   draw(changed = false) {
     const view = this.#view;
     this.#showSelection();
-    this.#playback = this.#drawPicture(view, changed);
     this.#live?.show(view);
     setChildren(
       this.#stats,
       (view.stats ?? []).map(([name, value]) => el("div", {}, el("dt", {}, name), el("dd", {}, value))),
     );
-    if (changed && view.works) {
-      this.#wasSolved = true;
-      this.#onSolved();
-    }
     this.#task.className = view.works ? "feedback good" : "feedback bad";
     const unsolved = this.#wasSolved
       ? [el("b", {}, "Not solved."), " You solved it earlier."]
@@ -129,6 +133,11 @@ export class Figure {
     const isGoal = Boolean(this.#data.is_goal);
     if (isGoal) this.#caption.className = view.works ? "feedback good" : "feedback bad";
     setChildren(this.#caption, isGoal && el("b", {}, view.works ? "Fixed. " : "Not fixed. "), view.caption);
+    this.#playback = this.#drawPicture(view, changed); // This comes last, because it fills the remaining height.
+    if (changed && view.works) {
+      this.#wasSolved = true;
+      this.#onSolved();
+    }
   }
 
   #showSelection() {
@@ -181,7 +190,8 @@ export class Figure {
       if (view) {
         const start = this.#data.views[0].animation?.from_us;
         const elapsed = request.from_ns ? Math.max(0, view.animation.from_us - start) : undefined;
-        this.#liveView = { ...view, elapsed, added: request.added };
+        const keepsPosition = elapsed === undefined && this.#view.elapsed === undefined;
+        this.#liveView = { ...view, elapsed, keepsPosition, added: request.added };
       }
       this.draw(true);
     }

@@ -8,8 +8,8 @@ const MAX_ANIMATIONS = 6;
  * The controls of a figure whose outcome is simulated in the browser: sliders, buttons that add
  * primaries, a board of slots, and buttons that send a request.
  *
- * Most changes apply to the whole run, and restart the animation. A request, or a move of a stepped
- * slider, happens at the moment shown, and the animation continues from there.
+ * Most changes apply to the whole run, and the animation keeps its position. A request, or a move of a
+ * stepped slider, happens at the moment shown, and the animation continues from there.
  */
 export class LiveControls {
   /** The controls, which the caller adds to the document. */
@@ -27,8 +27,16 @@ export class LiveControls {
   #now;
   #onChange;
   #count = el("output");
-  #add = el("button", { type: "button", onclick: () => this.#addPrimaries(1) }, "Add a primary");
-  #remove = el("button", { type: "button", onclick: () => this.#addPrimaries(-1) }, "Remove one");
+  #add = el(
+    "button",
+    { type: "button", "aria-label": "Add a primary", onclick: () => this.#addPrimaries(1) },
+    "Add",
+  );
+  #remove = el(
+    "button",
+    { type: "button", "aria-label": "Remove a primary", onclick: () => this.#addPrimaries(-1) },
+    "Remove",
+  );
   #results; // Maps each key that can be sent to the element that describes its latest request.
 
   /**
@@ -62,8 +70,7 @@ export class LiveControls {
           "fieldset",
           { class: "row" },
           el("legend", {}, "Primaries: ", this.#count),
-          this.#add,
-          this.#remove,
+          el("div", {}, this.#add, this.#remove),
         ),
       this.#board.element,
       send.length > 0 &&
@@ -104,13 +111,14 @@ export class LiveControls {
   /** Updates the controls for the view that the figure shows. */
   show({ primaries, placement, added = 0 }) {
     this.#basePrimaries = primaries - added;
+    if (placement) this.#board.setPlacement(placement);
     this.#showPrimaries();
-    if (placement) this.#board.show(placement, primaries);
   }
 
   #showPrimaries() {
     const added = this.#settings.added ?? 0;
     this.#count.textContent = this.#basePrimaries + added;
+    this.#board.show(this.#basePrimaries + added, this.#settings.owners);
     // Unlike disabled, ariaDisabled lets a button keep the keyboard focus.
     this.#add.ariaDisabled = added === this.#maxAdded;
     this.#remove.ariaDisabled = added === 0;
@@ -119,6 +127,7 @@ export class LiveControls {
   #change(settings) {
     Object.assign(this.#settings, settings);
     this.rewind();
+    this.#showPrimaries();
     this.#onChange();
   }
 
@@ -163,7 +172,6 @@ export class LiveControls {
       ([, owner]) => owner < this.#basePrimaries + added,
     );
     this.#change({ added, owners: Object.fromEntries(owners) });
-    this.#showPrimaries();
   }
 
   #slider({ label, options, default: initial }, index) {

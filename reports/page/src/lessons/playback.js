@@ -14,7 +14,7 @@ export class Playback {
 
   #animation;
   #position = 0; // Above 1 during the pause at the end.
-  #playing = !prefersReducedMotion();
+  #playing = !prefersReducedMotion(); // It stays true at the end, so that the next animation plays.
   #visible = false;
   #frameRequest = 0;
   #toggle = el("button", {
@@ -65,7 +65,7 @@ export class Playback {
    * @param {(position: number) => string} animation.draw draws a frame and returns the time to display
    * @param {(position: number) => string} animation.describe describes a frame for screen readers
    * @param {(position: number) => number} animation.time returns microseconds since the start of the run
-   * @param {boolean} restart whether to start over
+   * @param {boolean} restart whether to start over. Otherwise it keeps its position, and plays if the last one did
    */
   load(animation, restart) {
     if (restart || !this.#animation) {
@@ -85,7 +85,7 @@ export class Playback {
   }
 
   get #hasEnded() {
-    return this.#animation.once && this.#position >= 1;
+    return this.#animation?.once && this.#position >= 1;
   }
 
   #togglePlaying() {
@@ -93,12 +93,13 @@ export class Playback {
       this.onContinue();
       return;
     }
+    const shouldPlay = this.#hasEnded || !this.#playing;
     if (this.#hasEnded) this.#position = 0;
-    this.#setPlaying(!this.#playing);
+    this.#setPlaying(shouldPlay);
   }
 
   #setPlaying(playing) {
-    this.#playing = playing && !this.#hasEnded;
+    this.#playing = playing;
     if (this.#hasEnded) this.#toggle.textContent = this.onContinue ? "Continue" : "Replay";
     else this.#toggle.textContent = playing ? "Pause" : "Play";
     if (playing) this.#announcement.textContent = "";
@@ -123,7 +124,7 @@ export class Playback {
 
   #schedule() {
     cancelAnimationFrame(this.#frameRequest);
-    if (!this.#playing || !this.#visible) return;
+    if (!this.#playing || this.#hasEnded || !this.#visible) return;
     let previous;
     const frame = (now) => {
       const { seconds } = this.#animation;
@@ -132,7 +133,8 @@ export class Playback {
       if (!this.#animation.once && this.#position > 1 + END_PAUSE_SECONDS / seconds) this.#position = 0;
       previous = now;
       this.#draw();
-      if (this.#hasEnded) this.#setPlaying(false);
+      if (this.#hasEnded)
+        this.#setPlaying(true); // This relabels the button.
       else this.#frameRequest = requestAnimationFrame(frame);
     };
     this.#frameRequest = requestAnimationFrame(frame);
@@ -142,6 +144,6 @@ export class Playback {
     const position = Math.min(1, this.#position);
     this.#clock.textContent = this.#animation.draw(position);
     this.#slider.value = position * SLIDER_STEPS;
-    if (!this.#playing) this.#slider.ariaValueText = this.#clock.textContent;
+    if (!this.#playing || this.#hasEnded) this.#slider.ariaValueText = this.#clock.textContent;
   }
 }

@@ -9,6 +9,8 @@ import { Playback } from "./playback.js";
 const NETWORK_SHARE = 0.75; // The part of a flight that is drawn outside the node.
 const SHUFFLE_TICKS = 20; // Time that a queue takes to move up by one place.
 const LONG_QUEUE = 15; // An animation that begins or ends with a queue this long does not repeat.
+const ROW_GAP = 6;
+const SCREEN_MARGIN = 24; // The height that a figure leaves free on the screen.
 const DATABASE = "database";
 const STAGES = ["sent", "arrived", "started", "finished", "replied", "received"];
 
@@ -40,18 +42,26 @@ export function requestsPicture(container, { hide = [] }) {
   setChildren(container, stage, legend, playback.element);
 
   // If the view continues an earlier one, elapsed is the simulated time that has been shown so far.
-  return ({ nodes, animation, placement, elapsed }, changed) => {
+  // If it covers the same period as the earlier one, keepsPosition is true.
+  return ({ nodes, animation, placement, elapsed, keepsPosition }, changed) => {
     const requests = decodeRequests(animation);
     // Stop soon after the last reply, without changing the speed.
     const ticks = Math.min(animation.ticks, 100 + Math.max(0, ...requests.map(({ received }) => received)));
     const [us, seconds] = [animation.us, animation.seconds].map((total) => (total * ticks) / animation.ticks);
-    const scene = new Scene(chartWidth(stage), nodes, requests, animation.transfers ?? [], shows);
-    setChildren(stage, scene.element);
     setChildren(
       legend,
       placement?.tenants.map(({ name }, i) => legendEntry("read", name, i + 1)),
       legendEntries(requests, animation, shows),
     );
+    const scene = new Scene(
+      chartWidth(stage),
+      heightFor(stage),
+      nodes,
+      requests,
+      animation.transfers ?? [],
+      shows,
+    );
+    setChildren(stage, scene.element);
     container.classList.toggle("has-tenants", Boolean(placement));
     const events = requests.flatMap(({ arrived, started, replied, received }) => [
       arrived,
@@ -75,10 +85,21 @@ export function requestsPicture(container, { hide = [] }) {
         },
         describe: (position) => `At ${clock(position)}: ${scene.describe(position * ticks + 1e-6)}`,
       },
-      changed,
+      changed && !keepsPosition,
     );
     return playback;
   };
+}
+
+/** Returns the greatest height of stage at which its whole figure fits on the screen. */
+function heightFor(stage) {
+  const figure = stage.closest("figure");
+  const screen = document.documentElement.clientHeight;
+  // Make the stage the tallest part for a moment, so that a panel beside it does not count.
+  stage.style.height = `${figure.offsetHeight}px`;
+  const rest = figure.offsetHeight - stage.offsetHeight;
+  stage.style.height = "";
+  return screen - SCREEN_MARGIN - rest;
 }
 
 /** Converts the delays of each request to the ticks at which it reaches each stage. */
@@ -173,12 +194,14 @@ class Scene {
   #clients;
   #backlogLabels;
 
-  constructor(width, nodes, requests, transfers, shows) {
+  /** The rows shrink to fit in maxHeight, but not so far that their lanes overlap. */
+  constructor(width, maxHeight, nodes, requests, transfers, shows) {
     this.#shows = shows;
     const narrow = width < 520;
-    const rowHeight = nodes.length === 1 ? 124 : nodes.length > 4 ? 72 : 88;
-    const top = 24;
-    const height = top + nodes.length * (rowHeight + 8) - 6;
+    const top = 22;
+    const [lowest, highest] = [shows.replies ? 58 : 42, nodes.length === 1 ? 124 : 88];
+    const rowHeight = clamp(Math.floor((maxHeight - top) / nodes.length) - ROW_GAP, lowest, highest);
+    const height = Math.max(top + nodes.length * (rowHeight + ROW_GAP) - ROW_GAP, top + 96); // The clients need 96.
     const right = width - (transfers.length > 0 ? 28 : 1);
     this.#radius = narrow ? 6.5 : 8;
     this.#pitch = 2 * this.#radius + 2;
@@ -189,13 +212,14 @@ class Scene {
       thread: right - 30,
       right,
     };
-    this.#clientY = (top + height) / 2 + (nodes.length === 1 ? 8 : 0);
+    this.#clientY = Math.max(top + 56, (top + height) / 2); // Their backlog is written above them.
     const x = this.#x;
 
     this.#rows = nodes.map((node, i) => {
-      const y = top + i * (rowHeight + 8);
-      const middle = y + 11 + rowHeight / 2;
-      const spread = nodes.length === 1 ? 18 : 11;
+      const y = top + i * (rowHeight + ROW_GAP);
+      const middle = y + 9 + rowHeight / 2;
+      // The distance of each lane from the middle. In the lowest rows, the two lanes are one.
+      const spread = Math.min(nodes.length === 1 ? 18 : 11, (rowHeight - 41) / 2);
       const row = { node, y, inY: middle - spread, outY: middle + spread, middle };
       row.requests = requests
         .filter((request) => request.node === i)
@@ -203,12 +227,12 @@ class Scene {
       row.bySent = requests.filter((request) => request.node === i);
       row.thread = el("rect", {
         x: x.thread - 20,
-        y: middle - spread - 10,
+        y: middle - spread - 9,
         width: 40,
-        height: 2 * spread + 20,
+        height: 2 * spread + 18,
         rx: 6,
       });
-      row.note = text(right - 10, y + 18, "", node.cpu > SATURATED ? "hot-text strong" : "muted", "end");
+      row.note = text(right - 10, y + 16, "", node.cpu > SATURATED ? "hot-text strong" : "muted", "end");
       row.inOverflow = text(x.node + 6, row.inY + 4, "", "hot-text strong overflow");
       row.outOverflow = text(x.node + 6, row.outY + 4, "", "muted overflow");
       return row;
@@ -239,7 +263,7 @@ class Scene {
         line(x.client, this.#clientY - 12, x.node, row.inY, "wire"),
         line(x.client, this.#clientY + 12, x.node, row.outY, "wire"),
         el("rect", { x: x.node, y: row.y, width: right - x.node, height: rowHeight, rx: 8, class: "box" }),
-        text(x.node + 10, row.y + 18, row.node.name, "name"),
+        text(x.node + 10, row.y + 16, row.node.name, "name"),
         row.node.name !== DATABASE && row.thread,
         row.note,
       ]),

@@ -4,7 +4,7 @@ import { sum } from "../util.js";
 
 const DRAG_PIXELS = 6; // A pointer that moves less than this is tapping.
 const ARROWS = { ArrowLeft: -1, ArrowRight: 1 };
-const HINT = "Drag a slot to a primary, tap the slot and then the primary, or use the arrow keys.";
+const HINT = "Drag or tap a slot, or use the arrow keys.";
 
 const roughRate = (rate) => trimZeros(formatRate(Number(rate.toPrecision(2))));
 
@@ -13,6 +13,7 @@ export class SlotBoard {
   #id;
   #onMove;
   #placement;
+  #tenants; // Those of the placement, on the primaries that the reader has chosen.
   #primaries;
   #selected; // The name of the tenant whose slot has been tapped.
   #columns = el("div", { class: "columns" });
@@ -22,45 +23,60 @@ export class SlotBoard {
   /** The board, which the caller adds to the document. */
   element = el("div", { class: "slot-board", hidden: true }, this.#columns, this.#legend, this.#hint);
 
-  /** id is a unique prefix for element IDs. onMove is called with a tenant's name and its new primary. */
+  /** id is a unique prefix for element IDs. onMove is called with a tenant's name and its new primary, and must call show. */
   constructor(id, onMove) {
     this.#id = id;
     this.#onMove = onMove;
   }
 
-  /** Draws a figure.Placement on the given number of primaries. */
-  show(placement, primaries) {
-    this.#placement = structuredClone(placement); // A move changes it before the simulation has finished.
+  /** Sets the figure.Placement to show. */
+  setPlacement(placement) {
+    this.#placement = placement;
+  }
+
+  /**
+   * Draws the slots, if there is a placement, on the given number of primaries. owners maps the name of each
+   * tenant that the reader has moved to its primary, so the board need not wait for a simulation.
+   */
+  show(primaries, owners = {}) {
+    if (!this.#placement) return;
     this.#primaries = primaries;
+    this.#tenants = this.#placement.tenants.map(({ name, load, slot }) => ({
+      name,
+      load,
+      slot: slot && { number: slot.number, owner: owners[name] < primaries ? owners[name] : slot.home },
+    }));
     this.element.hidden = false;
     // A drag in progress would lose its element. It draws the board when it ends.
     if (!this.#columns.querySelector(".held")) this.#draw();
   }
 
   get #selectedTenant() {
-    return this.#placement.tenants.find(({ name, slot }) => slot && name === this.#selected);
+    return this.#tenants.find(({ name, slot }) => slot && name === this.#selected);
   }
 
   #draw() {
-    const { tenants, other_load: otherLoad, sharing, capacity } = this.#placement;
-    const tallest = sum(tenants.map(({ load }) => load)) + otherLoad / sharing;
+    const { other_load: otherLoad, sharing, capacity } = this.#placement;
+    const tallest = sum(this.#tenants.map(({ load }) => load)) + otherLoad / sharing;
     this.#columns.style.setProperty("--tallest", Math.max(1.2, tallest / capacity));
     setChildren(
       this.#columns,
       Array.from({ length: this.#primaries }, (_, i) => this.#column(i)),
     );
-    this.#legend.textContent = `Height is load, and gray is all other slots. The dashed line is the limit of one thread, about ${roughRate(capacity)}.`;
+    this.#legend.textContent = `Height is load, and gray is all other slots. The dashed line is one thread's limit, ${roughRate(capacity)}.`;
     this.#hint.textContent = this.#selectedTenant ? `Now choose a primary for ${this.#selected}.` : HINT;
   }
 
   #column(primary) {
-    const { tenants, other_load: otherLoad, sharing, capacity } = this.#placement;
+    const { other_load: otherLoad, sharing, capacity } = this.#placement;
+    let total = 0;
     const sized = (block, load) => {
+      total += load;
       block.style.setProperty("--load", load / capacity);
       return block;
     };
     const hasRange = primary < sharing;
-    const blocks = tenants.map((tenant, i) => {
+    const blocks = this.#tenants.map((tenant, i) => {
       const color = `tenant-${i + 1}`;
       if (tenant.slot) return tenant.slot.owner === primary && sized(this.#slot(tenant, color), tenant.load);
       const spread = el(
@@ -71,6 +87,7 @@ export class SlotBoard {
       );
       return hasRange && sized(spread, tenant.load / sharing);
     });
+    const others = hasRange && sized(el("div", { class: "block" }), otherLoad / sharing);
     const isTarget = Boolean(this.#selectedTenant) && this.#selectedTenant.slot.owner !== primary;
     return el(
       "div",
@@ -78,16 +95,12 @@ export class SlotBoard {
         class: isTarget ? "column available" : "column",
         onclick: () => isTarget && this.#move(this.#selected, primary),
       },
-      el(
-        "div",
-        { class: "stack" },
-        hasRange && sized(el("div", { class: "block" }), otherLoad / sharing),
-        blocks,
-      ),
+      el("div", { class: "stack" }, others, blocks),
       el(
         "button",
         { type: "button", id: `${this.#id}-primary-${primary}`, "aria-disabled": String(!isTarget) },
-        `primary ${primary}`,
+        `primary ${primary} `,
+        el("span", { class: total > capacity ? "warning" : "muted" }, roughRate(total)),
       ),
     );
   }
@@ -145,11 +158,9 @@ export class SlotBoard {
 
   /** Moves a tenant's slot, unless there is no such primary. */
   #move(name, primary) {
-    const { slot } = this.#placement.tenants.find((tenant) => tenant.name === name);
-    if (slot && primary >= 0 && primary < this.#primaries && primary !== slot.owner) {
-      slot.owner = primary;
+    const { slot } = this.#tenants.find((tenant) => tenant.name === name);
+    if (slot && primary >= 0 && primary < this.#primaries && primary !== slot.owner)
       this.#onMove(name, primary);
-    }
     this.#selected = undefined;
     this.#draw();
   }
