@@ -210,8 +210,11 @@ func TestExercisesNameTheirDrills(t *testing.T) {
 // The page saves a reader's answers by version, so an edited lesson must not keep its version.
 func TestVersion(t *testing.T) {
 	version := func(lesson, scenario string) string {
-		all, err := Build(t.Context(), fstest.MapFS{"1-a.md": {Data: []byte(lesson)}, "a.toml": {Data: []byte(scenario)}},
-			nil)
+		all, err := Build(
+			t.Context(),
+			fstest.MapFS{"1-a.md": {Data: []byte(lesson)}, "a.toml": {Data: []byte(scenario)}},
+			nil,
+		)
 		if err != nil {
 			t.Fatal(err)
 		}
