@@ -247,7 +247,7 @@ func (wh *WriteHistory) Settle(at sim.Time, surviving func(wire.Key) sim.ActorID
 		if writes == 0 || wh.Gone(key) {
 			continue
 		}
-		if left, has := wh.survivingWrites(key), wh.writesInCopy(surviving(key), key); has > left {
+		if left, has := wh.survivingWrites(key), wh.WritesInCopy(surviving(key), key); has > left {
 			// The copy includes an unacknowledged write.
 			wh.Unresolved++
 		} else {
@@ -256,9 +256,9 @@ func (wh *WriteHistory) Settle(at sim.Time, surviving func(wire.Key) sim.ActorID
 	}
 }
 
-// writesInCopy returns the number of acknowledged writes that are included in node's copy of
+// WritesInCopy returns the number of acknowledged writes that are included in node's copy of
 // key.
-func (wh *WriteHistory) writesInCopy(node sim.ActorID, key wire.Key) uint32 {
+func (wh *WriteHistory) WritesInCopy(node sim.ActorID, key wire.Key) uint32 {
 	if node == Nobody {
 		return 0
 	}

@@ -14,7 +14,7 @@ import (
 // in its new shard, and its age is measured from the first such write.
 func (wh *WriteHistory) Restored(at sim.Time, node sim.ActorID, key wire.Key, offset uint64, from sim.ActorID) {
 	wh.markMoved(key)
-	wh.appendMarker(node, key, offset, wh.writesInCopy(from, key), move{at: at, from: wh.datasets[from].position})
+	wh.appendMarker(node, key, offset, wh.WritesInCopy(from, key), move{at: at, from: wh.datasets[from].position})
 	wh.shardOf[key] = wh.datasets[node].shard.number
 }
 

@@ -91,5 +91,8 @@ func (cl *cluster) covered() bool {
 // quorum returns the number of voting primaries that make up a majority.
 func (cl *cluster) quorum() int { return cl.size/2 + 1 }
 
+// Quorum returns the number of primaries that this node considers a majority.
+func (cl *cluster) Quorum() int { return cl.quorum() }
+
 // OK reports whether this node considers the cluster up (cluster_state:ok).
 func (cl *cluster) OK() bool { return cl.ok }

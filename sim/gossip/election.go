@@ -25,6 +25,28 @@ type election struct {
 
 func noElection() election { return election{at: longAgo} }
 
+// A Candidacy is the state of a replica's attempt to replace its failed primary.
+type Candidacy struct {
+	At      sim.Time // when the replica asks for votes
+	RetryAt sim.Time // when it schedules another election, unless it wins this one
+	Asked   bool     // whether it has asked
+	Expired bool     // whether the time for votes is over
+	Epoch   uint64   // of the election, once it has asked
+	Votes   int      // received so far
+}
+
+// Candidacy returns the state of this replica's latest election. It reports false if there has been
+// none, or if the replica has no reason or no right to hold one.
+func (fo *failover) Candidacy() (Candidacy, bool) {
+	e, primary := &fo.election, fo.peer[fo.self].primary
+	if fo.isPrimary(fo.self) || primary == slots.None || !fo.isFailed(primary) ||
+		e.at == longAgo || e.reason != wire.NoReason {
+		return Candidacy{}, false
+	}
+	return Candidacy{At: fo.timeOf(e.at), RetryAt: fo.timeOf(e.at + 2*fo.authTimeout()),
+		Asked: e.requestSent, Expired: e.expired, Epoch: e.epoch, Votes: e.votes}, true
+}
+
 // authTimeout returns how long an election may collect votes. A failed election is retried
 // after twice this time.
 func (fo *failover) authTimeout() millis { return max(2*fo.timeout(), 2000) }

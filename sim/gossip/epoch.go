@@ -50,6 +50,9 @@ func (cl *cluster) bumpEpoch() {
 	}
 }
 
+// ConfigEpochOf returns node's configEpoch in this node's view.
+func (cl *cluster) ConfigEpochOf(node slots.Owner) uint64 { return cl.peer[node].epoch }
+
 // ConfigEpoch returns this node's configEpoch.
 func (cl *cluster) ConfigEpoch() uint64 { return cl.peer[cl.self].epoch }
 

@@ -1,6 +1,7 @@
 package gossip
 
 import (
+	"hotslot/sim"
 	"hotslot/sim/slots"
 	"hotslot/sim/wire"
 )
@@ -110,19 +111,31 @@ func (d *detector) needsNewLink(node slots.Owner) bool {
 		(!d.env.DataReceivedCounts || d.nowMs-d.peer[node].dataReceived > limit/2)
 }
 
+// silentSince returns when the node timeout began to run for node, which has a pending ping.
+func (d *detector) silentSince(node slots.Owner) millis {
+	if d.env.DataReceivedCounts {
+		// A PONG can be stuck behind other bus traffic, such as published messages, so any packet counts as a
+		// sign of life.
+		return max(d.peer[node].pingSent, d.peer[node].dataReceived)
+	}
+	return d.peer[node].pingSent
+}
+
+// SilentSince returns when the node timeout began to run for node. It reports false if node has answered every ping.
+func (d *detector) SilentSince(node slots.Owner) (sim.Time, bool) {
+	if !d.hasFlag(node, pingPending) {
+		return 0, false
+	}
+	return d.timeOf(d.silentSince(node)), true
+}
+
 // flagPFAIL flags node as PFAIL if it has been unresponsive for longer than the node timeout.
 // It reports whether it set the flag.
 func (d *detector) flagPFAIL(node slots.Owner) bool {
 	if d.hasFlag(node, PFAIL|FAIL) {
 		return false
 	}
-	silent := d.nowMs - d.peer[node].pingSent
-	if d.env.DataReceivedCounts {
-		// A PONG can be stuck behind other bus traffic, such as published messages, so any packet counts as a
-		// sign of life.
-		silent = min(silent, d.nowMs-d.peer[node].dataReceived)
-	}
-	if silent <= d.timeout() {
+	if d.nowMs-d.silentSince(node) <= d.timeout() {
 		return false
 	}
 	d.setFlag(node, PFAIL, true)

@@ -80,6 +80,11 @@ func (pr *process) pingInterval() millis { return pr.env.pingInterval() }
 
 func (e *Env) pingInterval() millis { return inMillis(e.NodeTimeout) / 2 }
 
+// timeOf converts a timestamp to simulated time.
+func (pr *process) timeOf(t millis) sim.Time {
+	return pr.env.quietUntil.Add(time.Duration(t) * time.Millisecond)
+}
+
 func inMillis(d time.Duration) millis { return millis(d / time.Millisecond) }
 
 // handshakeTimeout returns how long a node may stay in handshake (clusterCron).

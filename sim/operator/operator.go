@@ -32,6 +32,9 @@ type Operator struct {
 	Pauses   sim.Stream // random stream for Pace.Pause
 	Observer Observer
 
+	// Stepwise makes the move of a slot wait for [Operator.Step] once the slot is open, and after each batch of keys.
+	Stepwise bool
+
 	id       sim.ActorID
 	sessions []*session
 	jobs     []*job
@@ -65,6 +68,7 @@ type session struct {
 
 	pauseSeq    uint64 // sequence number of the current pause, or 0
 	inFlightSeq uint64 // sequence number of the command in flight, or 0
+	isHeld      bool   // the session waits for Operator.Step
 	canceled    *job   // job of the command in flight, if that job was canceled
 }
 
@@ -235,6 +239,21 @@ func (o *Operator) pause(at sim.Time, index int) {
 	o.setTimer(at, index, o.seq)
 }
 
+// IsHeld reports whether a move is waiting for [Operator.Step].
+func (o *Operator) IsHeld() bool {
+	return slices.ContainsFunc(o.sessions, func(s *session) bool { return s.isHeld })
+}
+
+// Step continues the moves that are waiting because of [Operator.Stepwise].
+func (o *Operator) Step(now sim.Time) {
+	for index, s := range o.sessions {
+		if s.isHeld {
+			s.isHeld = false
+			o.pause(now, index)
+		}
+	}
+}
+
 // setTimer schedules a wakeup for the pause or command with sequence number seq.
 func (o *Operator) setTimer(at sim.Time, index int, seq uint64) {
 	ref, m := o.Sched.New()
@@ -304,6 +323,11 @@ func (o *Operator) handleReply(now sim.Time, m *wire.Message) {
 	s.job.Keys += int64(s.Keys - keys)
 	s.job.Bytes += s.Bytes - bytes
 	s.job.Commands[wire.RESTORE] += uint64(s.Keys - keys)
+	endsStep := m.Command == wire.MIGRATE || m.Command == wire.SETSLOT && s.cmd.Action == wire.Migrating
+	if o.Stepwise && endsStep && s.worker == &s.mover && !s.Failed {
+		s.isHeld = true
+		return
+	}
 	pause := s.job.tool.CommandTime
 	if m.Command == wire.GETKEYSINSLOT || m.Command == wire.MIGRATE {
 		pause += time.Duration(m.Keys) * s.job.tool.KeyTime
