@@ -15,7 +15,7 @@ import (
 //go:embed go.mod go.sum
 //go:embed sim/*.go sim/*.s sim/*/*.go workloads/*.go workloads/*/*.go result/*.go
 //go:embed reports/*.go reports/*/*.go reports/page/figure/*.go
-//go:embed internal/*/*.go internal/run/*/*.go internal/system/*/*.go internal/teach/lessons/figuresim/*.go
+//go:embed internal/*/*.go internal/run/*/*.go internal/system/*/*.go internal/teach/lessons/*/*.go
 //go:embed internal/scenario/*.txt internal/scenario/*/*.go internal/scenario/catalog/*.toml
 var engineSource embed.FS
 

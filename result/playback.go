@@ -39,8 +39,8 @@ type Playback struct {
 type Trace struct {
 	From, To  float64
 	Requests  []TracedRequest // in the order in which they were sent
-	Transfers []Transfer      // includes the keys that migrate at any time in the run
-	Truncated bool            // the period had too much traffic to list
+	Transfers []Transfer
+	Truncated bool // the period had too much traffic to list
 }
 
 // Database is the [TracedRequest.Node] of a query to the database behind the cache.
@@ -69,12 +69,10 @@ type TracedRequest struct {
 	Stale  bool // the reply missed an earlier write
 }
 
-// A Transfer is data that one node sends to another: a part of the replication stream,
-// or a migrating key.
+// A Transfer is a part of the replication stream.
 type Transfer struct {
 	From, To      string
 	Sent, Arrived float64
-	Migration     bool
 }
 
 // A StateChange records that a node is in a state from a given time on.

@@ -7,6 +7,8 @@
 // to check that WebAssembly and native builds produce identical results:
 //
 //	echo '{"file": "scenarios/hot-counter.toml", "seeds": 1}' | go run ./internal/engine
+//
+// With the argument "page", it reads a request of a page instead, and writes the response that the page would get.
 package main
 
 import (
@@ -15,6 +17,7 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"slices"
 
 	"hotslot/internal/run/lab"
 	"hotslot/internal/run/runner"
@@ -28,6 +31,10 @@ import (
 
 func main() {
 	serveBrowser()
+	if slices.Equal(os.Args[1:], []string{"page"}) {
+		fmt.Printf("%s\n", respond(os.Stdin, lab.Options{}))
+		return
+	}
 	if err := writeResult(os.Stdout, os.Stdin); err != nil {
 		fmt.Fprintln(os.Stderr, "engine:", err)
 		os.Exit(1)

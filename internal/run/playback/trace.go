@@ -72,10 +72,8 @@ func (t *tracer) onMessage(depart, arrive sim.Time, to sim.ActorID, m *wire.Mess
 		t.onReply(depart, arrive, m)
 	case int(to) >= len(t.cl.Nodes): // A trace shows only the traffic of the nodes.
 	case m.Kind == wire.MsgReplicate && arrive >= t.from && depart < t.to:
-		t.addTransfer(depart, arrive, m.From, to, false)
+		t.addTransfer(depart, arrive, m.From, to)
 	case m.Kind != wire.MsgRequest:
-	case m.Command == wire.RESTORE && m.Process > hosts.ToolProcess(): // A node sends it on behalf of MIGRATE.
-		t.addTransfer(depart, arrive, hosts.NodeOf(m), to, true)
 	case depart >= t.to && (t.followed == "" || t.workloadOf(m) != t.followed):
 	case m.Command.IsApplication() && m.Process < hosts.ToolProcess():
 		if t.to == sim.Never && depart >= t.from {
@@ -107,10 +105,10 @@ func (t *tracer) newAttempt(r result.TracedRequest, times ...sim.Time) *tracedAt
 	return a
 }
 
-func (t *tracer) addTransfer(depart, arrive sim.Time, from, to sim.ActorID, migration bool) {
+func (t *tracer) addTransfer(depart, arrive sim.Time, from, to sim.ActorID) {
 	if len(t.trace.Transfers) < maxTraced {
 		t.trace.Transfers = append(t.trace.Transfers, result.Transfer{From: t.cl.NodeName(int(from)),
-			To: t.cl.NodeName(int(to)), Sent: timeMicros(depart), Arrived: timeMicros(arrive), Migration: migration})
+			To: t.cl.NodeName(int(to)), Sent: timeMicros(depart), Arrived: timeMicros(arrive)})
 	}
 }
 

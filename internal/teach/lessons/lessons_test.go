@@ -3,9 +3,7 @@ package lessons
 import (
 	"context"
 	"errors"
-	"fmt"
 	"io/fs"
-	"maps"
 	"regexp"
 	"slices"
 	"strings"
@@ -53,9 +51,6 @@ func TestAnimations(t *testing.T) {
 		{"stale", 0, 0, "stale", true},
 		{"stale", 0, 0, "replication", true},
 		{"stale", 0, 1, "stale", false},
-		{"moving", 0, 0, "ASK", true},
-		{"moving", 0, 0, "MOVED", true},
-		{"moving", 0, 0, "migration", true},
 		{"stampede", 0, 0, "miss", true},
 		{"stampede", 0, 1, "database", true},
 		{"retries", 0, 0, "resent", true},
@@ -64,7 +59,7 @@ func TestAnimations(t *testing.T) {
 		view := builtinFigure(t, tt.lesson, tt.figure).Views[tt.view]
 		got := slices.ContainsFunc(view.Animation.Requests, func(r figure.Request) bool {
 			return r.Kind == tt.what || r.Reply == tt.what || view.Nodes[r.Node].Name == tt.what
-		}) || slices.ContainsFunc(view.Animation.Transfers, func(t figure.Transfer) bool { return t.Kind == tt.what })
+		}) || tt.what == "replication" && len(view.Animation.Transfers) > 0
 		if got != tt.want {
 			t.Errorf("%s, figure %d, view %d: shows %s = %t, want %t",
 				tt.lesson, tt.figure, tt.view, tt.what, got, tt.want)
@@ -121,40 +116,11 @@ func TestQueuesGrowQuickly(t *testing.T) {
 	}
 }
 
-func TestMigrationNotes(t *testing.T) {
-	nodes := builtinFigure(t, "moving", 0).Views[0].Nodes
-	for i, want := range [][]string{
-		{"0 keys", "importing, 4 keys", "8 keys"},
-		{"8 keys", "migrating, 4 keys", "0 keys"},
-	} {
-		var got []string
-		for _, note := range nodes[i].Notes {
-			got = append(got, note.Text)
-		}
-		if got[0] != want[0] || !slices.Contains(got, want[1]) || got[len(got)-1] != want[2] {
-			t.Errorf("%s: notes are %q, want them to go through %q", nodes[i].Name, got, want)
-		}
-	}
-}
-
-func TestFailoverStates(t *testing.T) {
-	view := builtinFigure(t, "failover", 0).Views[0]
-	var got []string
-	for _, step := range view.Steps {
-		replica := step.Nodes[3]
-		got = append(got, fmt.Sprint(replica.Kind, slices.Sorted(maps.Keys(replica.Flags))))
-	}
-	want := []string{"ok[]", "ok[PFAIL]", "ok[FAIL]", "vote[FAIL]", "promoted[FAIL]"}
-	if got := slices.Compact(got); !slices.Equal(got, want) {
-		t.Errorf("the replica's states are %q, want %q", got, want)
-	}
-}
-
 // TestNoLiteralMeasurements checks that the built-in lessons get their measurements from
 // placeholders, which cannot disagree with the simulator.
 func TestNoLiteralMeasurements(t *testing.T) {
 	notProse := regexp.MustCompile(
-		"(?m)" + `^(for|from|play_for|at|actions|set|values|goal|max|initial) +=.*$|set = \[.*\]|` +
+		"(?m)" + `^(for|from|play_for|at|set|values|goal|max|initial) +=.*$|set = \[.*\]|at = "\w+"|` +
 			"`[^`\n]+`",
 	)
 	measurement := regexp.MustCompile(`\d ?(%|[nuµm]?s\b|k\b|ops|/s|seconds?|times)|\d{3}`)
@@ -313,7 +279,6 @@ func TestErrors(t *testing.T) {
 		{block("figure", "type = 'load'\ncapton = ''"), `unknown key "capton"`},
 		{block("figure", "type = 'requests'"), "needs the period to animate"},
 		{block("figure", "type = 'requests'\nfrom = '1s'\nfor = '1ms'"), "no request is sent"},
-		{block("figure", "type = 'sequence'\nreply = 'ASK'"), "no request in the run got the reply ASK"},
 		{block("figure", "type = 'load'\nmetric = 'a: p99'"), "only a curve"},
 		{block("figure", fixes+"values = [1, 2]"), "a [[control]] needs"},
 		{block("figure", fixes+"option = [{label = 'a', works = true}, {label = 'b', strategy = 'far', works = true}]"),
@@ -324,7 +289,7 @@ func TestErrors(t *testing.T) {
 		{"```toml figure\ntype = 'load'\n\nText.\n\n" + block("quiz", ""), "1-a.md:3: this block is not closed"},
 		{block("figure", "type = 'load'\nset = ['cluster.primarys=3']"), "1-a.md:3: cluster.primarys: unknown setting"},
 		{block("figure", "type = 'hash'\nkeys = ["+strings.Repeat("'a',", 9)+"]"), "needs 1 to 8 keys"},
-		{block("figure", "type = 'sequence'\nadd_primaries = 1"), "need a requests or load figure"},
+		{block("figure", "type = 'timeline'\nseries = ['p99']\nadd_primaries = 1"), "need a requests or load figure"},
 		{block("figure", "type = 'load'\nsend = ['a']"), "send needs a requests figure"},
 		{block("figure", "type = 'load'\n[[slider]]\nlabel = 'a'"), "a [[slider]] needs"},
 		{block("figure", "type = 'load'\nslider = [{label = 'a', setting = 'b', min = 1, max = 5, "+
@@ -332,12 +297,8 @@ func TestErrors(t *testing.T) {
 		{block("figure", "type = 'load'\nslider = [{label = 'a', setting = 'b', steps = 'c', min = 1, max = 5, "+
 			"step = 1, initial = 2}]"), "steps needs a requests figure"},
 		{block("figure", "type = 'load'\nmove = ['{acme}']"), "move: unknown workload"},
-		{block("figure", "type = 'load'\nactions = [{}]"), "actions need a failover figure"},
-		{block("figure", "type = 'failover'"), "needs actions"},
-		{block("figure", "type = 'failover'\nactions = [{do = 'kil'}]"), "unknown action"},
-		{block("figure", "type = 'failover'\nactions = [{do = 'kill'}]"), "at must be later than 0s"},
-		{block("figure", "type = 'failover'\nactions = [{at = '1s', do = 'restore'}]"), "before restoring it"},
-		{block("figure", "type = 'failover'\nactions = [{at = '1s', do = 'kill', node = 'primary 9'}]"), "primary 9"},
+		{block("figure", "type = 'cluster'\nfor = '1s'"), `unknown key "for"`},
+		{block("figure", "type = 'cluster'\nmigrate = 'a'"), "1-a.md:3: migrate: the scenario needs"},
 		{block("figure", "type = 'load'\nhide = ['queue']"), "unknown part to hide"},
 		{block("terminal", "command = 'flushall'"), "unknown command"},
 		{block("quiz", "question = 'a'\nchoice = [{text = 'b', feedback = 'c'}]"), "correct = true"},

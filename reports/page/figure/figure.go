@@ -2,12 +2,7 @@
 // from recorded runs and from the engine, which is too small to include package page.
 package figure
 
-import (
-	"time"
-
-	"hotslot/reports"
-	"hotslot/result"
-)
+import "hotslot/result"
 
 // A Figure is a picture with controls. It has one view for each combination of their
 // options, ordered so that the option of the last control changes fastest.
@@ -22,7 +17,8 @@ type Figure struct {
 	Unit   string   `json:"unit,omitempty"`    // curve: the unit of the metric, as in a result
 	IsGoal bool     `json:"is_goal,omitempty"` // the options are possible fixes in an exercise
 
-	Live *Live `json:"live,omitempty"`
+	Cluster *Cluster `json:"cluster,omitempty"`
+	Live    *Live    `json:"live,omitempty"`
 }
 
 // Live describes the controls of a figure whose outcome is not recorded. The page simulates
@@ -81,9 +77,7 @@ type View struct {
 	Nodes     []NodeView         `json:"nodes,omitempty"`
 	Animation *Animation         `json:"animation,omitempty"`
 	Timeline  *Timeline          `json:"timeline,omitempty"`
-	Story     *reports.Story     `json:"story,omitempty"`
-	Actions   []Action           `json:"actions,omitempty"` // in chronological order
-	Steps     []Step             `json:"steps,omitempty"`   // what the actions lead to
+	Clip      *Clip              `json:"clip,omitempty"`
 	Value     result.Number      `json:"value,omitzero"`
 }
 
@@ -99,58 +93,6 @@ type NodeView struct {
 type NodeNote struct {
 	Tick int    `json:"tick"`
 	Text string `json:"text"`
-}
-
-// An Action is something that is done to a node in a failover figure.
-type Action struct {
-	At   time.Duration `json:"at_ns"` // since the start of the run
-	Do   string        `json:"do"`
-	Node string        `json:"node"`
-}
-
-// Values of [Action.Do].
-const (
-	Kill    = "kill"
-	Isolate = "isolate" // cut the node off from every other node, but not from clients
-	Restore = "restore" // reconnect the node if it is isolated, and restart it with its data if it is down
-)
-
-// A Step is an event in a failover figure, and the state of the cluster after it.
-type Step struct {
-	Micros int64   `json:"us"` // since the start of the run
-	Title  string  `json:"title"`
-	Text   string  `json:"text"` // further explanation; may be empty
-	Arrows []Arrow `json:"arrows,omitempty"`
-	Cluster
-}
-
-// An Arrow is a packet on the cluster bus. From and To are indexes in [Cluster.Nodes].
-type Arrow struct {
-	From int    `json:"from"`
-	To   int    `json:"to"`
-	Type string `json:"type"` // as in [result.Packet]
-}
-
-// A Cluster is the state of all nodes and shards at a [Step].
-type Cluster struct {
-	Nodes     []NodeState `json:"nodes"`
-	Shards    []Shard     `json:"shards"`
-	Reachable int         `json:"reachable"` // number of shards whose primary is neither down nor isolated
-	Majority  int         `json:"majority"`  // number of primaries that a failover needs
-}
-
-// A NodeState describes a node at a [Step].
-type NodeState struct {
-	Name  string            `json:"name"`
-	Kind  string            `json:"kind"` // "ok", "down", "isolated", "vote" or "promoted"
-	Text  string            `json:"text"`
-	Flags map[string]string `json:"flags"` // describes the nodes that it has flagged "PFAIL" and "FAIL"
-}
-
-// A Shard describes a primary and its replicas at a [Step].
-type Shard struct {
-	Served bool   `json:"served"` // the primary accepts commands
-	Text   string `json:"text"`   // who serves the slots, or why nobody does
 }
 
 // An Animation is a [result.Trace] with its times rounded to ticks, which compress well.
@@ -181,11 +123,10 @@ type Request struct {
 
 // A Transfer is a [result.Transfer] in an [Animation].
 type Transfer struct {
-	From    int    `json:"from"`
-	To      int    `json:"to"`
-	Kind    string `json:"kind"` // "replication" or "migration"
-	Sent    int    `json:"sent"`
-	Arrived int    `json:"arrived"`
+	From    int `json:"from"`
+	To      int `json:"to"`
+	Sent    int `json:"sent"`
+	Arrived int `json:"arrived"`
 }
 
 // A Timeline holds metrics over the course of a run.

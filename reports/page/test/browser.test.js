@@ -8,6 +8,7 @@ import { fileURLToPath, pathToFileURL } from "node:url";
 import { gunzipSync } from "node:zlib";
 import axeCore from "axe-core";
 import { chromium } from "playwright-core";
+import { ClusterDriver, recordExchanges, WALKTHROUGHS } from "./cluster.js";
 import { checkLayout, completeLesson, timeControls } from "./lessons.js";
 
 // These tests generate pages with the simulate command and use them in Chromium. See ../README.md.
@@ -715,69 +716,136 @@ test("the first lesson opens with its task, and the keyboard can skip to it", as
   assert.deepEqual(units.sort(), ["ms", "µs", "µs"]);
 });
 
-/** Opens the failover lesson, and returns its first figure with functions that operate it. */
-async function openFailover() {
-  const page = await open("lessons", { fragment: "#failover", reducedMotion: "reduce" });
-  const figure = page.locator("[data-lesson=failover] figure").first();
-  /** Presses buttons without waiting in between, and then waits for the simulation. */
-  const press = async (...names) => {
-    for (const name of names) await figure.getByRole("button", { name, exact: true }).press("Enter");
-    await figure.and(page.locator("[aria-busy=false]")).waitFor();
-    assert.equal(await figure.getByRole("alert").count(), 0);
-  };
-  /** Steps forward until the narration contains the given text, and returns a line for each step. */
-  const watch = (until = "the run ends") =>
-    figure.evaluate((element, end) => {
-      const lines = [];
-      while (lines.length < 100 && !lines.at(-1)?.includes(end)) {
-        element.querySelector("[aria-label='Step forward']").click();
-        lines.push(
-          `${element.querySelector(".narration b").textContent} ${element.querySelector("svg").ariaLabel}`,
-        );
-      }
-      return lines.join("\n");
-    }, until);
-  const shards = async () => (await figure.locator(".quorum, .shards").allInnerTexts()).join("\n");
-  return { figure, press, watch, shards };
+/** Opens a lesson with cluster figures, and records its exchanges with the engine. */
+async function openClusterLesson(lesson, options = { reducedMotion: "reduce" }) {
+  const page = await open("lessons", { fragment: `#${lesson}`, ...options });
+  await page.evaluate(recordExchanges);
+  return page;
 }
 
-test("the reader can kill, isolate and restore any node", async () => {
-  const { figure, press, watch } = await openFailover();
-  const election =
-    /PFAIL: primary 2.* FAIL: primary 2.*primary 0: voted in epoch (\d+).*replica 2.0: primary, epoch \1/s;
-  await press("primary 2");
-  assert.match(await watch(), election);
-  await press("primary 2");
-  assert.equal(await figure.locator(".hint").innerText(), "Primary 2 is already down.");
+const median = (values) => values.toSorted((a, b) => a - b)[values.length >> 1];
 
-  await press("Start over", "Isolate", "primary 2");
-  const isolated = await watch();
-  assert.match(isolated, /Primary 2 starts to reject commands/);
-  assert.match(isolated, election);
-  await press("Restore", "primary 2");
-  assert.match(await watch(), /becomes a replica of replica 2.0.*loses \d+ acknowledged writes/s);
+test("every task of the cluster figures can be solved, and a native engine shows the same", async (t) => {
+  const engine = path.join(directory, "engine");
+  execFileSync("go", ["build", "-o", engine, "./internal/engine"], { cwd: repository });
+  const elapsed = [];
+  for (const [lesson, walkthroughs] of Object.entries(WALKTHROUGHS)) {
+    const page = await openClusterLesson(lesson);
+    assert.equal(await page.locator(`[data-lesson=${lesson}] figure.cluster`).count(), walkthroughs.length);
+    for (const [i, steps] of walkthroughs.entries()) {
+      const cluster = new ClusterDriver(page, lesson, i);
+      await cluster.follow(steps.slice(0, -1));
+      await cluster.seek(29);
+      assert.equal(await cluster.verdict(), "", `${lesson} ${i} is solved before its last step`);
+      await cluster.follow(steps.slice(-1));
+      await cluster.seek(29);
+      assert.match(await cluster.verdict(), /^Solved\./, `${lesson} ${i}`);
 
-  await press("Start over", "Kill", "replica 1.0");
-  assert.doesNotMatch(await watch(), /epoch/);
+      const exchanges = await page.evaluate(() => window.exchanges.splice(0));
+      elapsed.push(...exchanges.map(({ elapsedMs }) => elapsedMs));
+      const { request, json } = exchanges.find(
+        (e) => e.request.figure.cluster?.actions.length === steps.length,
+      );
+      const cwd = path.join(repository, "scenarios/lessons");
+      const native = execFileSync(engine, ["page"], {
+        cwd,
+        input: JSON.stringify(request),
+        encoding: "utf8",
+      });
+      assert.equal(json, native.trim(), `${lesson} ${i}`);
+    }
+    await page.reload();
+    await waitUntilReady(page);
+    assert.equal(await page.locator(".solved-before").count(), walkthroughs.length);
+  }
+  // Each request replays at least 30 s of the run, and returns a clip of which 2 s are new.
+  t.diagnostic(
+    `a clip takes ${median(elapsed).toFixed(0)} ms, and at most ${Math.max(...elapsed).toFixed(0)} ms`,
+  );
+  assert.ok(median(elapsed) < 2000 / 5, "the engine is less than five times as fast as the clock");
 });
 
-test("the reader can lose the majority, see why no election succeeds, and regain it", async () => {
-  const { figure, press, watch, shards } = await openFailover();
-  await press("primary 0", "Isolate", "primary 1");
-  assert.doesNotMatch(await watch(), /\bFAIL|epoch/);
-  assert.match(await shards(), /No majority.*1 of 3.*cannot start an election.*1 so far.*CLUSTERDOWN/s);
-  await press("Restore", "primary 1");
-  assert.match(await watch(), /Replica 0.0 wins with 2 votes/);
-  assert.equal(await figure.locator(".shards .good").count(), 3);
-  assert.match(await figure.locator(".narration").innerText(), /All slots are served/);
+test("rewinding a cluster figure, repeating an action or following its link gives the same state", async () => {
+  const page = await openClusterLesson("failover", {});
+  const cluster = new ClusterDriver(page, "failover", 3);
+  const stateAt = async (seconds) => {
+    await cluster.seek(seconds);
+    return cluster.state();
+  };
+  await cluster.follow(["1 Kill A", "3 Isolate E"]);
+  const [early, late] = [await stateAt(5), await stateAt(12)];
+  assert.notDeepEqual(early, late);
+  await cluster.seek(28);
+  assert.deepEqual(await stateAt(5), early);
 
-  await press("Start over", "Kill", "primary 0");
-  await watch("before it asks for votes");
-  await press("primary 1");
-  assert.doesNotMatch(await watch(), /wins/);
-  assert.match(await shards(), /Replica 0.0 got 1 vote in epoch \d+, and needed 2/);
-  await figure.page().setViewportSize({ width: 375, height: 700 });
-  assert.deepEqual(await figure.evaluate(findMisplacedLabels), []);
+  await cluster.follow(["2 Restore A"]); // This replaces the later action.
+  assert.notDeepEqual(await stateAt(12), late);
+  assert.doesNotMatch(await cluster.figure.getByRole("log").textContent(), /cut off/);
+  await cluster.follow(["0.5 Kill B"]);
+  await cluster.press("Reset");
+  await cluster.follow(["1 Kill A", "3 Isolate E"]);
+  assert.deepEqual(await stateAt(12), late);
+
+  await cluster.figure.getByRole("link").click();
+  await page.waitForURL(/\?failover-3=.*#failover\/3$/);
+  await waitUntilReady(page);
+  assert.deepEqual(await stateAt(5).then((state) => state.slice(1)), early.slice(1)); // The task is now checked off.
+
+  await page.goto(page.url().replace("kill", "explode"));
+  await waitForText(page, "[role=alert]", 'unknown action "explode"');
+});
+
+test("the clock of a cluster figure runs by itself, and slows down for a redirect", async (t) => {
+  const page = await openClusterLesson("moving", {});
+  const cluster = new ClusterDriver(page, "moving", 2);
+  await cluster.figure.scrollIntoViewIfNeeded();
+  await cluster.figure.locator(".message.heartbeat").first().waitFor();
+  await cluster.follow(WALKTHROUGHS.moving[2].slice(0, 4));
+  await cluster.seek(5);
+  const { labels, delayMs } = await cluster.figure.evaluate(async (figure) => {
+    const start = performance.now();
+    figure.querySelector(".commands button").click();
+    const seen = { labels: [] };
+    while (!figure.querySelector(".log").textContent.includes("second try")) {
+      await new Promise(requestAnimationFrame);
+      const label = figure.querySelector(".message text")?.textContent;
+      if (label) seen.delayMs ??= performance.now() - start;
+      if (label && label !== seen.labels.at(-1)) seen.labels.push(label);
+    }
+    return seen;
+  });
+  assert.deepEqual(labels, ["GET {cart}:0", "MOVED A", "GET {cart}:0", "OK"]);
+  t.diagnostic(`an action shows after ${delayMs.toFixed(0)} ms`);
+});
+
+test("a cluster figure shows one node's view, steps through events, and demonstrates its solution", async () => {
+  const page = await openClusterLesson("failover");
+  const cluster = new ClusterDriver(page, "failover", 1);
+  await cluster.figure.scrollIntoViewIfNeeded();
+  await page.waitForTimeout(300);
+  assert.equal(
+    await cluster.figure.locator(".time").textContent(),
+    "0.0 s",
+    "it plays despite reduced motion",
+  );
+
+  await cluster.follow(["1 Isolate A"]);
+  await cluster.seek(1.1);
+  await cluster.press("Next event");
+  assert.match(await cluster.figure.locator(".log p").last().textContent(), /flags (it|A) PFAIL/);
+  await cluster.seek(15);
+  const nodeD = cluster.figure.getByRole("group", { name: "Node D" });
+  assert.match(await nodeD.textContent(), /D primary.*epoch 7/);
+  await cluster.press("A primary");
+  assert.match(await nodeD.textContent(), /D replica.*D: PFAIL/);
+  assert.match(await cluster.figure.locator("pre").textContent(), /\nD \S+ slave,fail\? A /);
+
+  await cluster.press("Show me");
+  await cluster.seek(20);
+  assert.match(await cluster.verdict(), /^Done\./);
+  await page.reload();
+  await waitUntilReady(page);
+  assert.equal(await page.locator(".solved-before").count(), 0, "watching the solution counts as solving");
 });
 
 test("the reader can fix hot slots by adding a primary and moving them", async () => {
@@ -938,7 +1006,7 @@ test("a lesson's redirects and resent requests differ in color", async () => {
     .locator("[data-lesson=retries] .key .marker")
     .first()
     .evaluate((marker) =>
-      ["ASK", "MOVED", "resent", "read", "write", "migration"].map((kind) => {
+      ["ASK", "MOVED", "resent", "read", "write", "replication"].map((kind) => {
         marker.setAttribute("class", `marker ${kind}`);
         return getComputedStyle(marker).fill;
       }),

@@ -32,8 +32,6 @@ export function completeLesson(article) {
         frames.add(figure.querySelector("svg").innerHTML);
       }
       check(!slider || frames.size > 3, `figure ${i} does not move`);
-      const nextStep = figure.querySelector("[aria-label='Next step']");
-      while (nextStep?.ariaDisabled === "false") nextStep.click();
       check(figure.querySelector("svg"), `figure ${i} has no picture`);
       check(
         !/NaN|undefined|Infinity|\{\{/.test([...frames, figure.innerHTML]),
@@ -98,9 +96,7 @@ export async function checkLayout(article) {
   }
 
   const checkFigure = (figure, i) => {
-    const isStepThrough = figure.querySelector(".picture.failover"); // Its narration continues below the screen.
-    if (figure.offsetHeight > innerHeight && !isStepThrough)
-      problems.push(`figure ${i} is ${figure.offsetHeight} px tall`);
+    if (figure.offsetHeight > innerHeight) problems.push(`figure ${i} is ${figure.offsetHeight} px tall`);
     const labels = [...figure.querySelectorAll("svg text:not(.marker text)")]
       .filter((label) => label.textContent)
       .map((label) => [label.textContent, label.getBoundingClientRect()]);

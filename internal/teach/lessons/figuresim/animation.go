@@ -5,11 +5,9 @@ import (
 	"errors"
 	"math"
 	"slices"
-	"strings"
 	"time"
 
 	"hotslot/internal/scenario/schema"
-	"hotslot/internal/text"
 	"hotslot/reports/page/figure"
 	"hotslot/result"
 )
@@ -88,12 +86,8 @@ func requestsView(spec *figureSpec, r *Run, view *figure.View) error {
 		transfer := figure.Transfer{
 			From:    index(t.From),
 			To:      index(t.To),
-			Kind:    "replication",
 			Sent:    tick(t.Sent),
 			Arrived: tick(t.Arrived),
-		}
-		if t.Migration {
-			transfer.Kind = "migration"
 		}
 		if transfer.From >= 0 && transfer.To >= 0 && transfer.Arrived > 0 && transfer.Sent < animationTicks {
 			a.Transfers = append(a.Transfers, transfer)
@@ -131,50 +125,15 @@ func replyKind(r *result.TracedRequest) string {
 	return "reply"
 }
 
-// nodeNotes describes the stalls of a node and its part in a slot migration.
+// nodeNotes describes the stalls that the scenario's events cause on a node.
 func nodeNotes(r *Run, node string, tick func(float64) int) (notes []figure.NodeNote) {
-	type change struct {
-		at    float64
-		state *string // nil if the state stays the same
-		keys  int     // migrating keys gained or lost
-	}
-	var changes []change
 	for _, e := range r.Events {
-		switch at := float64(e.Micros); {
-		case e.Node != node:
-		case e.Kind == "block" && e.Event != "":
-			changes = append(changes, change{at: at, state: new("stalled")},
-				change{at: at + float64(e.Numbers[0].Value)/1000, state: new("")})
-		case e.Kind == "slot-migrating":
-			changes = append(changes, change{at: at, state: new("migrating")})
-		case e.Kind == "slot-importing":
-			changes = append(changes, change{at: at, state: new("importing")})
-		case e.Kind == "slot-stable", e.Kind == "slot-owner":
-			changes = append(changes, change{at: at, state: new("")})
+		if e.Node == node && e.Kind == "block" && e.Event != "" {
+			from := float64(e.Micros)
+			to := from + float64(e.Numbers[0].Value)/1000
+			notes = append(notes, figure.NodeNote{Tick: max(0, tick(from)), Text: "stalled"},
+				figure.NodeNote{Tick: max(0, tick(to))})
 		}
-	}
-	keys, hasKeys := 0, false
-	for _, t := range r.Playback.Trace.Transfers {
-		switch {
-		case t.Migration && t.From == node:
-			keys, hasKeys, changes = keys+1, true, append(changes, change{at: t.Arrived, keys: -1})
-		case t.Migration && t.To == node:
-			hasKeys, changes = true, append(changes, change{at: t.Arrived, keys: 1})
-		}
-	}
-	slices.SortStableFunc(changes, func(a, b change) int { return cmp.Compare(a.at, b.at) })
-
-	state := ""
-	for _, c := range slices.Insert(changes, 0, change{}) {
-		keys += c.keys
-		if c.state != nil {
-			state = *c.state
-		}
-		note := figure.NodeNote{Tick: max(0, tick(c.at)), Text: state}
-		if hasKeys {
-			note.Text = strings.TrimPrefix(state+", "+text.Plural(float64(keys), "key"), ", ")
-		}
-		notes = append(notes, note)
 	}
 	return notes
 }

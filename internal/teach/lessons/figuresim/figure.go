@@ -12,7 +12,6 @@ import (
 
 	"hotslot/internal/run/experiment"
 	"hotslot/internal/scenario/schema"
-	"hotslot/reports"
 	"hotslot/reports/page/figure"
 	"hotslot/result"
 )
@@ -40,7 +39,6 @@ type figureSpec struct {
 	Series     []string      // timeline
 	HideEvents bool          `toml:"hide_events"` // timeline: do not mark events, which would give away an exercise
 	Metric     string        // curve: "NAME: METRIC"
-	Reply      string        // sequence: show a request that got this reply
 }
 
 // A controlSpec lists either the values of one setting, or options.
@@ -66,13 +64,12 @@ var figureTypes = map[string]func(*figureSpec, *Run, *figure.View) error{
 	"load":     loadView,
 	"curve":    curveView,
 	"timeline": timelineView,
-	"sequence": sequenceView,
-	"failover": failoverView,
 }
 
 // check reports the keys that are missing or do not fit the type of the figure.
 func (spec *figureSpec) check() error {
-	if err := schema.CheckChoice("figure type", spec.Type, slices.Sorted(maps.Keys(figureTypes))); err != nil {
+	types := append(slices.Sorted(maps.Keys(figureTypes)), clusterType)
+	if err := schema.CheckChoice("figure type", spec.Type, types); err != nil {
 		return err
 	}
 	switch {
@@ -85,8 +82,6 @@ func (spec *figureSpec) check() error {
 			`such as metric = "P99 latency: p99"`)
 	case spec.Type != "curve" && spec.Metric != "":
 		return errors.New("only a curve has a metric. Use stats to show numbers in other figures")
-	case spec.Type == "failover" && len(spec.Actions) == 0:
-		return errors.New(`a failover figure needs actions, such as [{ at = "1s", do = "kill", node = "primary 0" }]`)
 	case spec.Type == "timeline" && len(spec.Series) == 0:
 		return errors.New(`a timeline needs series, such as series = ["throughput", "p99"]`)
 	}
@@ -110,6 +105,9 @@ func parseFigure(source string) (*figureSpec, error) {
 // Figure builds the figure that a TOML block describes, with a view for each combination
 // of its options. The format is described in docs/guides/teach.md.
 func (b *Builder) Figure(source string) (*figure.Figure, error) {
+	if isCluster(source) {
+		return b.clusterFigure(source)
+	}
 	spec, err := parseFigure(source)
 	if err != nil {
 		return nil, err
@@ -189,7 +187,7 @@ func (b *Builder) view(spec *figureSpec, o optionSpec, changes *Changes, f *figu
 	if isCurve {
 		metrics = slices.Insert(metrics, 0, plotted)
 	}
-	opts := experiment.Options{Events: spec.Type == "requests" || spec.Type == "failover"}
+	opts := experiment.Options{Events: spec.Type == "requests"}
 	if !slices.Contains([]string{"load", "curve", "timeline"}, spec.Type) {
 		opts.Playback = &experiment.Focus{TraceFrom: cmp.Or(changes.From, spec.From), TraceFor: spec.For,
 			TraceWorkload: readerWorkload}
@@ -289,16 +287,4 @@ func timelineView(spec *figureSpec, r *Run, view *figure.View) error {
 		view.Timeline.Series = append(view.Timeline.Series, series)
 	}
 	return nil
-}
-
-func sequenceView(spec *figureSpec, r *Run, view *figure.View) error {
-	reply := cmp.Or(spec.Reply, "OK")
-	// The examples come last, and are easier to follow than the slowest operations.
-	for _, o := range slices.Backward(r.Playback.Operations) {
-		if o.Hops[0].Reply == reply && len(o.Hops) <= 2 {
-			view.Story = new(reports.OperationStory(&o))
-			return nil
-		}
-	}
-	return fmt.Errorf("reply: no request in the run got the reply %s", reply)
 }

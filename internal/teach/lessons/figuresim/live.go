@@ -8,6 +8,7 @@ import (
 
 	"hotslot/internal/patch"
 	"hotslot/internal/scenario"
+	"hotslot/internal/teach/lessons/livecluster"
 	"hotslot/internal/text"
 	"hotslot/reports/page/figure"
 	"hotslot/result"
@@ -27,8 +28,6 @@ type liveSpec struct {
 	AddPrimaries int      `toml:"add_primaries"` // number of primaries that the reader can add
 	Move         []string // workloads whose slots the reader can move
 	Send         []string // keys that the reader can request
-
-	Actions []figure.Action // the faults of a failover figure, until the reader changes them
 }
 
 // A sliderSpec gives a setting the values from Min to Max, each followed by Unit.
@@ -53,19 +52,14 @@ func (s *sliderSpec) value(position int) any {
 
 func (s *sliderSpec) initialPosition() int { return (s.Initial - s.Min) / s.Step }
 
-func (spec *liveSpec) isLive() bool { return spec.changesLoad() || len(spec.Actions) > 0 }
-
-// changesLoad reports whether the reader can change the traffic, or the primaries that serve it.
-func (spec *liveSpec) changesLoad() bool {
+func (spec *liveSpec) isLive() bool {
 	return len(spec.Slider)+len(spec.Move)+len(spec.Send) > 0 || spec.AddPrimaries != 0
 }
 
 func (spec *figureSpec) checkLive() error {
 	switch {
-	case spec.changesLoad() && spec.Type != "requests" && spec.Type != "load":
+	case spec.isLive() && spec.Type != "requests" && spec.Type != "load":
 		return errors.New("slider, add_primaries, move and send need a requests or load figure")
-	case len(spec.Actions) > 0 && spec.Type != "failover":
-		return errors.New("actions need a failover figure")
 	case len(spec.Move) > maxTenants:
 		return fmt.Errorf("move can name at most %d workloads", maxTenants)
 	case len(spec.Send) > 0 && spec.Type != "requests":
@@ -121,8 +115,6 @@ type Changes struct {
 	Steps   []Step         `json:"steps"`   // moves of a slider that has steps, in chronological order
 	Send    string         `json:"send"`    // key of a GET request that the reader sends at From
 
-	Actions []figure.Action `json:"actions"` // if not empty, they replace those of a failover figure
-
 	From time.Duration `json:"from_ns"` // if not 0, the time at which the animation begins
 }
 
@@ -143,10 +135,15 @@ type Request struct {
 	Source    string `json:"source"`    // as in [figure.Live]
 	Selection []int  `json:"selection"` // index of the selected option of each control
 	Changes
+
+	Cluster livecluster.Request `json:"cluster"` // a cluster figure uses this instead of Selection and Changes
 }
 
 // View simulates a figure as the reader has changed it.
 func (b *Builder) View(req *Request) (*figure.View, error) {
+	if isCluster(req.Source) {
+		return b.clusterView(req)
+	}
 	spec, err := parseFigure(req.Source)
 	if err != nil {
 		return nil, err
@@ -193,17 +190,6 @@ func (b *Builder) apply(spec *figureSpec, v Variant, c *Changes, view *figure.Vi
 		if steps != nil {
 			set = set.Set(slider.Steps, steps)
 		}
-	}
-	if len(spec.Actions) > 0 {
-		view.Actions = spec.Actions
-		if len(c.Actions) > 0 {
-			view.Actions = c.Actions
-		}
-		events, err := scheduleActions(settings, view.Actions)
-		if err != nil {
-			return v, err
-		}
-		set = append(set, events...)
 	}
 	view.Primaries = settings.Cluster.Primaries + max(0, c.Added)
 	if c.Added > 0 {

@@ -1,6 +1,7 @@
 import { byId, el, setChildren } from "../dom.js";
 import { Engine, hasEngine } from "../engine.js";
 import { isDark, systemDarkMode } from "../theme.js";
+import { ClusterFigure } from "./cluster/figure.js";
 import { Figure } from "./figure.js";
 import { Progress } from "./progress.js";
 
@@ -201,7 +202,8 @@ export class Course {
         this.#record(index, `solved-${i}`);
         if (data.is_goal) this.#revealSpoilers(index);
       };
-      return new Figure(elements[i], data, `${id}-${i}`, { onSolved, wasSolved, simulate });
+      const Type = data.cluster ? ClusterFigure : Figure;
+      return new Type(elements[i], data, `${id}-${i}`, { onSolved, wasSolved, simulate });
     });
   }
 }

@@ -1,7 +1,5 @@
 import { el, setChildren } from "../dom.js";
-import { SequenceDiagram } from "../sequence-diagram.js";
 import { curvePicture, loadPicture, timelinePicture } from "./charts.js";
-import { failoverPicture } from "./failover.js";
 import { hashPicture } from "./hash.js";
 import { LiveControls } from "./live.js";
 import { requestsPicture } from "./requests.js";
@@ -18,15 +16,7 @@ const PICTURES = {
   load: loadPicture,
   curve: curvePicture,
   timeline: timelinePicture,
-  sequence: sequencePicture,
-  failover: failoverPicture,
 };
-
-function sequencePicture(container) {
-  const diagram = new SequenceDiagram(container, "One request, step by step");
-  return ({ story }, changed) =>
-    changed || !container.querySelector("svg") ? diagram.show([story]) : diagram.draw();
-}
 
 /** Returns the option of each control that selects the view with the given index. */
 function selectionOf({ controls, views }, index) {

@@ -91,11 +91,6 @@ export class LiveControls {
     for (const result of this.#results.values()) result.textContent = "";
   }
 
-  /** Replaces the actions of a failover figure. An empty list brings back the recorded ones. */
-  setActions(actions) {
-    this.#change({ actions });
-  }
-
   /** Shows what happened to the reader's request for key. */
   showSent(key, description) {
     const result = this.#results.get(key);

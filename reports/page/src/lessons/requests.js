@@ -29,9 +29,8 @@ const KINDS = {
   ASK: ["A", "ASK"],
   error: ["!", "error"],
   replication: ["", "replicated write"],
-  migration: ["", "migrating key"],
 };
-const SQUARE_KINDS = ["write", "replication", "migration"];
+const SQUARE_KINDS = ["write", "replication"];
 
 /** Animates requests as they travel from the clients to the nodes, wait, execute and return. */
 export function requestsPicture(container, { hide = [] }) {
@@ -148,7 +147,7 @@ function legendEntry(kind, name, tenant) {
 }
 
 function legendEntries(requests, { ticks, transfers = [] }, shows) {
-  const present = new Set(transfers.map(({ kind }) => kind));
+  const present = new Set(transfers.length > 0 ? ["replication"] : []);
   for (const { kind, reply, finished, received, abandoned } of requests) {
     present.add(kind);
     if (shows.replies && finished < ticks) present.add(reply);
@@ -319,9 +318,9 @@ class Scene {
     this.#backlogLabels[1].textContent = backlog > 0 ? "waiting" : "";
     this.#clients.setAttribute("class", backlog > 0 ? "box used" : "box");
     for (const transfer of this.#transfers) {
-      const { kind, sent, arrived } = transfer;
+      const { sent, arrived } = transfer;
       if (tick < sent || tick >= arrived) continue;
-      place(transfer, kind, this.#transferPoint(transfer, (tick - sent) / (arrived - sent)));
+      place(transfer, "replication", this.#transferPoint(transfer, (tick - sent) / (arrived - sent)));
     }
     for (const { element } of previous.values()) element.remove();
   }

@@ -1,0 +1,394 @@
+package livecluster
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"hotslot/internal/text"
+	"hotslot/reports/page/figure"
+	"hotslot/sim"
+	"hotslot/sim/client"
+	"hotslot/sim/gossip"
+	"hotslot/sim/slots"
+	"hotslot/sim/wire"
+)
+
+// The kinds of notes that a task can wait for.
+const (
+	suspected    = "pfail"              // a connected primary flags a node PFAIL
+	failed       = "fail"               // a majority agrees
+	promoted     = "promotion"          // a replica wins its election
+	demoted      = "demotion"           // a primary becomes a replica
+	recovered    = "recovery"           // the client gets its first reply from a promoted replica
+	spared       = "no-failover"        // a primary is back from a fault before it has been replaced
+	noMajority   = "no-majority"        // a connected primary sees no majority
+	unreplicated = "unreplicated-write" // a primary acknowledges the reader's write while no replica can receive it
+	writeLost    = "lost-write"
+	keysMoved    = "keys-moved"
+	asked        = "ASK" // this and the next two are replies to the reader
+	moved        = "MOVED"
+	tryAgain     = "TRYAGAIN"
+	answered     = "reply"             // the reader gets an answer without a redirect
+	whileCopied  = "reply-during-copy" // likewise, from the source of an atomic migration
+	leftOpen     = "left-open"         // the tool fails in the middle of a slot
+	repaired     = "repair"            // --cluster fix closes it
+	handedOver   = "handover"          // the target owns the slot
+)
+
+// milestones lists those kinds.
+var milestones = []string{suspected, failed, promoted, demoted, recovered, spared, noMajority, unreplicated, writeLost,
+	keysMoved, asked, moved, tryAgain, answered, whileCopied, leftOpen, repaired, handedOver}
+
+// reasons explains why a replica starts no election, or a primary refuses its vote.
+var reasons = map[wire.Reason]string{
+	wire.DataTooOld:    "It has not been in sync with its primary for too long, or not since it restarted.",
+	wire.NoFailover:    "It has cluster-replica-no-failover set.",
+	wire.JustStarted:   "It has only just started.",
+	wire.OldEpoch:      "It already knows of a later epoch.",
+	wire.AlreadyVoted:  "It has already voted in this epoch.",
+	wire.NotReplica:    "It does not know the candidate as a replica.",
+	wire.PrimaryUp:     "It has not flagged the candidate's primary FAIL.",
+	wire.VotedForShard: "It has recently voted to replace the same primary.",
+	wire.StaleSlots:    "It knows of a newer owner of the slots.",
+}
+
+// A story holds the notes of a run so far, and what later notes need to know about the past.
+type story struct {
+	notes        []figure.Note
+	outages      []*outage     // by node; nil unless the reader has taken a primary away
+	scheduledAt  []sim.Time    // by node: when it last scheduled an election
+	slotMap      []slots.Owner // the client's, as last noted; indexed like run.watched
+	keysOnTarget int           // of the moving slot, as last noted
+	losses       int           // entries of the checker's list that have been noted
+}
+
+// An outage holds the stages of one primary's absence. A time is 0 until its stage is reached.
+type outage struct {
+	began, suspected, failed, promoted sim.Time
+	successor                          slots.Owner // once promoted
+}
+
+func (r *run) beginStory() {
+	r.story = story{notes: []figure.Note{}, outages: make([]*outage, len(r.names)),
+		scheduledAt: make([]sim.Time, len(r.names))}
+	for _, entry := range r.watched {
+		r.slotMap = append(r.slotMap, r.Client.OwnerOf(0, entry.First))
+	}
+}
+
+// note adds a note about the present moment. Arguments of type slots.Owner become names.
+func (r *run) note(kind, format string, args ...any) { r.noteAt(r.Sched.Now(), kind, format, args...) }
+
+func (r *run) noteAt(at sim.Time, kind, format string, args ...any) {
+	for i, arg := range args {
+		if node, ok := arg.(slots.Owner); ok {
+			args[i] = r.name(node)
+		}
+	}
+	r.notes = append(r.notes,
+		figure.Note{At: time.Duration(at), Kind: kind, Text: strings.TrimSpace(fmt.Sprintf(format, args...))})
+}
+
+// isFresh returns a function that reports whether a note has the given kind, and has only just been added.
+func (r *run) isFresh(kind string) func(figure.Note) bool {
+	return func(n figure.Note) bool {
+		return n.Kind == kind && r.Sched.Now().Sub(sim.Time(n.At)) < time.Millisecond
+	}
+}
+
+// seconds formats a duration with one decimal.
+func seconds(d time.Duration) string { return fmt.Sprintf("%.1f\u00a0s", d.Seconds()) }
+
+// narrate adds the notes for the latest wake-up.
+func (r *run) narrate() {
+	for _, e := range r.events {
+		r.narrateFault(e)
+		r.narrateDetection(e)
+		r.narrateElection(e)
+		r.narrateMigration(e)
+	}
+	r.events = r.events[:0]
+	r.narrateReturns()
+	for ; r.losses < len(r.History.Losses); r.losses++ {
+		if loss := r.History.Losses[r.losses]; loss.Writes > 0 {
+			r.note(writeLost, "%v takes its new primary's data, and loses %v.",
+				slots.Owner(loss.Node), text.Plural(loss.Writes, "acknowledged write"))
+		}
+	}
+	for i, entry := range r.watched {
+		if owner := r.Client.OwnerOf(0, entry.First); owner != r.slotMap[i] {
+			r.slotMap[i] = owner
+			if owner != slots.None && r.hasClient() {
+				r.note("", "The client updates its slot map: %v → %v.", describeRange(entry), owner)
+			}
+		}
+	}
+	if r.move != nil && r.Sched.Now() <= r.busyUntil {
+		r.narrateKeys()
+	}
+}
+
+func (r *run) narrateFault(e wire.Event) {
+	node := e.Node
+	if e.Kind == wire.EventPartition || e.Kind == wire.EventHeal {
+		node = slots.Owner(r.Faults.Targets[e.A][0])
+		r.isolated[node] = e.Kind == wire.EventPartition
+	}
+	switch e.Kind {
+	case wire.EventKill:
+		r.note("", "%v is killed.", node)
+	case wire.EventPartition:
+		r.note("", "%v is cut off from the other nodes, but not from clients.", node)
+	case wire.EventRestart:
+		r.note("", "%v restarts, with the data and the view of the cluster that it had.", node)
+	case wire.EventHeal:
+		r.note("", "%v is reconnected.", node)
+	default:
+		return
+	}
+	if !r.isConnected(node) && r.isOwner(node) && r.outages[node] == nil {
+		r.outages[node] = &outage{began: e.At}
+	}
+}
+
+// narrateReturns notes each primary that is back without having been replaced.
+func (r *run) narrateReturns() {
+	for id, o := range r.outages {
+		node := slots.Owner(id)
+		if o == nil || !r.isConnected(node) {
+			continue
+		}
+		doubters := r.nodesWhere(func(other slots.Owner) bool {
+			view := r.Nodes[other].GossipState()
+			_, isSilent := view.SilentSince(node)
+			return r.isConnected(other) && (isSilent || view.Flags(node)&(gossip.PFAIL|gossip.FAIL) != 0)
+		})
+		switch {
+		case !r.isOwner(node):
+			r.outages[id] = nil
+		case o.promoted == 0 && doubters == nil && r.Nodes[node].Serving():
+			r.outages[id] = nil
+			r.note(spared, "%v answers again, and stays primary.", node)
+		}
+	}
+}
+
+// flagging returns the connected primaries that have set one of the given flags on a node.
+func (r *run) flagging(suspect slots.Owner, flags gossip.NodeFlags) []slots.Owner {
+	return r.nodesWhere(func(node slots.Owner) bool {
+		return r.isConnected(node) && r.isOwner(node) && r.Nodes[node].GossipState().Flags(suspect)&flags != 0
+	})
+}
+
+func (r *run) narrateDetection(e wire.Event) {
+	switch e.Kind {
+	case wire.EventPFAIL:
+		r.narrateSuspicion(e.Node, e.About)
+	case wire.EventFAIL:
+		if e.A == 0 || slices.ContainsFunc(r.notes, r.isFresh(failed)) {
+			return
+		}
+		r.labelCause(e.Node, "pfail", r.name(e.About)+": PFAIL")
+		r.note(failed, "%v hears that %d of the %d primaries suspect %v. That is a majority, so it announces FAIL.",
+			e.Node, e.A, numShards, e.About)
+		if o := r.outages[e.About]; o != nil && o.failed == 0 {
+			o.failed = e.At
+		}
+	case wire.EventStateFail:
+		switch {
+		case !r.isOwner(e.Node) || !r.hasClient() || r.isRepairing():
+		case e.Reason == wire.Minority:
+			r.note("", "%v cannot reach a majority, so it rejects commands with CLUSTERDOWN.", e.Node)
+		default:
+			r.note("", "%v rejects all commands with CLUSTERDOWN while some slots have no working owner.", e.Node)
+		}
+	}
+}
+
+// narrateSuspicion notes that a node has flagged another PFAIL, if that matters.
+func (r *run) narrateSuspicion(node, suspect slots.Owner) {
+	view := r.Nodes[node].GossipState()
+	switch reports := len(r.flagging(suspect, gossip.PFAIL|gossip.FAIL)); {
+	case !r.isConnected(node): // It suspects everybody.
+		return
+	case !r.isOwner(node):
+		if view.PrimaryOf(node) == suspect {
+			r.note("", "%v flags %v PFAIL, but the opinion of a replica does not count.", node, suspect)
+		}
+		return
+	case reports == 1:
+		r.note(suspected, "%v has waited %v for %v, and flags it PFAIL. FAIL takes %d primaries.",
+			node, seconds(r.NodeTimeout), suspect, view.Quorum())
+	default:
+		r.note(suspected, "%v flags %v PFAIL too. Its next heartbeats will say so.", node, suspect)
+	}
+	if o := r.outages[suspect]; o != nil && o.suspected == 0 {
+		o.suspected = r.Sched.Now()
+	}
+	reachable := r.nodesWhere(func(other slots.Owner) bool {
+		return view.Slots(other) > 0 && view.Flags(other)&(gossip.PFAIL|gossip.FAIL) == 0
+	})
+	if view.Slots(suspect) > 0 && len(reachable) < view.Quorum() {
+		r.note(noMajority, "%v is the only primary left. Alone, it can neither declare FAIL nor elect a replica.", node)
+	}
+}
+
+func (r *run) narrateElection(e wire.Event) {
+	switch e.Kind {
+	case wire.EventNoElection:
+		r.note("", "%v may not start an election. %v", e.Node, reasons[e.Reason])
+	case wire.EventElectionScheduled:
+		r.scheduledAt[e.Node] = e.At
+		if e.A > 0 {
+			r.note("", "%v waits %v before its election, so that FAIL can reach every voter.",
+				e.Node, seconds(time.Duration(e.A)*time.Millisecond))
+		}
+	case wire.EventElectionStarted:
+		r.note("", "%v asks the primaries for their votes in epoch %d.", e.Node, e.A)
+	case wire.EventVoteGranted:
+		r.note("", "%v votes for %v.", e.Node, e.About)
+	case wire.EventVoteRefused:
+		if r.isOwner(e.Node) {
+			r.note("", "%v refuses to vote for %v. %v", e.Node, e.About, reasons[e.Reason])
+		}
+	case wire.EventElectionExpired:
+		r.note("", "%v did not get a majority in epoch %d. It will try again in a new epoch.", e.Node, e.A)
+	case wire.EventElectionWon:
+		r.note(promoted, "%v wins with %v, and takes over the slots of %v with epoch %d.",
+			e.Node, text.Plural(e.B, "vote"), e.About, e.A)
+		if o := r.outages[e.About]; o != nil {
+			o.promoted, o.successor = e.At, e.Node
+		}
+	case wire.EventSlotOwner:
+		if e.About != e.Node && e.About != slots.None {
+			r.labelCause(e.Node, "election", fmt.Sprintf("%v: epoch %d", r.name(e.About), e.C))
+		}
+	case wire.EventFullResync:
+		if len(r.commands) > 0 {
+			r.note("", "%v cannot continue from its own data, and asks %v for a full copy.", e.Node, e.About)
+		}
+	case wire.EventBecameReplica:
+		r.note(demoted, "%v learns that %v has a higher epoch, and becomes its replica.", e.Node, e.About)
+	}
+}
+
+// narrateRecovery adds up an outage when the client first gets a reply from the node that has taken over.
+func (r *run) narrateRecovery(at sim.Time, node slots.Owner) {
+	for id, o := range r.outages {
+		if o == nil || o.promoted == 0 || o.successor != node || o.suspected == 0 || o.failed == 0 {
+			continue
+		}
+		// Rounding the moments, and not the waits, makes the waits add up.
+		wait := func(from, to sim.Time) string {
+			const precision = 100 * time.Millisecond
+			return seconds(max(0, to.Sub(o.began).Round(precision)-from.Sub(o.began).Round(precision)))
+		}
+		pinged := o.suspected.Add(-r.NodeTimeout)
+		r.noteAt(at, recovered, "The client reaches %v after %v in all: %v until a ping to %v went unanswered, "+
+			"%v of node timeout, %v to agree on FAIL, %v for the election, and %v for the client.",
+			node, wait(o.began, at), wait(o.began, pinged), slots.Owner(id), wait(pinged, o.suspected),
+			wait(o.suspected, o.failed), wait(o.failed, o.promoted), wait(o.promoted, at))
+		o.successor = slots.None
+	}
+}
+
+// isRepairing reports whether the tool is running --cluster fix, whose intermediate states last too briefly to matter.
+func (r *run) isRepairing() bool {
+	jobs := r.Operator.Migrations()
+	return len(jobs) > 1 && jobs[len(jobs)-1].Ended == sim.Never
+}
+
+func (r *run) narrateMigration(e wire.Event) {
+	if r.isRepairing() {
+		return
+	}
+	switch e.Kind {
+	case wire.EventMigrationDone:
+		if len(r.Operator.Migrations()) > 1 {
+			r.note(repaired, "The tool has closed the slot, and given it to %v.", r.OwnerOf(r.movingSlot()))
+		}
+	case wire.EventSlotImporting:
+		r.note("", "%v is ready to import slot %d from %v.", e.Node, e.A, e.About)
+	case wire.EventSlotMigrating:
+		r.note("", "%v marks slot %d as migrating to %v, but still owns it.", e.Node, e.A, e.About)
+	case wire.EventSlotOwner:
+		if r.move != nil && e.Node == r.target && e.About == r.target && e.A == int64(r.movingSlot()) && e.A == e.B {
+			r.note(handedOver, "%v owns slot %d from now on.", e.Node, e.A)
+		}
+	case wire.EventAtomicSnapshot:
+		r.note("", "%v starts to copy the slot to %v. It keeps all keys, and serves them as usual.", e.Node, e.About)
+	case wire.EventAtomicPaused:
+		r.note("", "%v has the copy. %v pauses writes for the handover.", e.About, e.Node)
+	case wire.EventAtomicDone:
+		r.note(
+			"",
+			"%v deletes its keys. Writes were paused for %v.",
+			e.Node,
+			text.Seconds(time.Duration(e.C).Seconds()),
+		)
+	case wire.EventAtomicFailed:
+		r.note("", "The copy fails, and %v keeps the slot with all its keys.", e.Node)
+	case wire.EventMigrationFailed:
+		if r.OpenSlots() > 0 {
+			r.note(leftOpen, "The tool stops with an error, and leaves the slot open.")
+		} else {
+			r.note("", "The tool stops with an error.")
+		}
+	}
+}
+
+// narrateKeys notes that keys have left the source for the target.
+func (r *run) narrateKeys() {
+	count := r.Nodes[r.target].DB().CountKeysInSlot(r.movingSlot())
+	if count > r.keysOnTarget && !r.move.Tool.Atomic {
+		// The keys of a batch arrive one by one.
+		r.notes = slices.DeleteFunc(r.notes, r.isFresh(keysMoved))
+		r.note(keysMoved, "%v now has %d of the slot's %d keys.", r.target, count, len(r.Index.KeysIn(r.movingSlot())))
+	}
+	r.keysOnTarget = count
+}
+
+// narrateReply notes a reply to one of the reader's commands, unless it is an error.
+func (r *run) narrateReply(at sim.Time, m *wire.Message) {
+	node, command := slots.Owner(m.From), r.reader.sent[m.ID.Number()].text
+	switch {
+	case m.Status == wire.Ask:
+		r.noteAt(at, asked, "%v replies ASK: it owns the slot, but not this key. The client tries %v, just this once.",
+			node, m.To)
+	case m.Status == wire.Moved:
+		r.noteAt(at, moved, "%v replies MOVED: slot %d belongs to %v.", node, m.Slot, m.To)
+	case m.Status == wire.TryAgain:
+		r.noteAt(at, tryAgain, "%v replies TRYAGAIN to %v, because it has only some of these keys.", node, command)
+	case m.Status != wire.OK:
+	case m.Command.Writes() && !r.reachesReplica(node):
+		r.noteAt(at, unreplicated, "%v acknowledges %v, although no replica can receive it.", node, command)
+	case m.Flags&wire.FlagNil != 0 && !m.Command.Writes():
+		r.noteAt(at, answered, "%v replies nil to %v, because it does not have the data.", node, command)
+	case m.Hops > 0:
+		r.noteAt(at, "", "%v answers %v, on the second try.", node, command)
+	case r.Nodes[node].IsExporting():
+		r.noteAt(at, whileCopied, "%v answers %v in the middle of the migration.", node, command)
+	default:
+		r.noteAt(at, answered, "%v answers %v.", node, command)
+	}
+}
+
+// reachesReplica reports whether a primary has a working link to a replica.
+func (r *run) reachesReplica(primary slots.Owner) bool {
+	return r.nodesWhere(func(node slots.Owner) bool {
+		return node != primary && r.Nodes[node].PrimaryOf() == primary && r.isInSync(node)
+	}) != nil
+}
+
+// narrateFailure notes that one of the reader's commands has failed.
+func (r *run) narrateFailure(f *client.Failure) {
+	switch command := r.reader.sent[f.ID.Number()].text; f.Status {
+	case wire.TryAgain: // The reply has a note.
+	case wire.ConnectionError:
+		r.noteAt(f.At, "", "%v fails, because the client cannot connect.", command)
+	default:
+		r.noteAt(f.At, "", "%v fails with %v.", command, f.Status)
+	}
+}

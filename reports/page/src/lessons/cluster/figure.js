@@ -1,0 +1,286 @@
+import { el, setChildren } from "../../dom.js";
+import { Picture } from "./picture.js";
+import { Run, SECOND } from "./run.js";
+
+const SPEEDS = [1, 0.25];
+const SLIDER_STEP = SECOND / 10;
+const MAX_FRAME_MS = 100; // After a stall, the clock goes on from where it was.
+
+const reducedMotion = matchMedia("(prefers-reduced-motion: reduce)");
+const formatTime = (time) => `${(Math.floor(time / SLIDER_STEP) / 10).toFixed(1)} s`;
+const button = (label, onclick, attributes) =>
+  el("button", { type: "button", onclick, ...attributes }, label);
+
+/** Returns the actions that the page's URL gives for the figure with the given ID, if any. */
+function linkedActions(id) {
+  try {
+    const actions = JSON.parse(new URLSearchParams(location.search).get(id));
+    return Array.isArray(actions) && actions.every(Boolean) ? actions : undefined;
+  } catch {
+    return undefined;
+  }
+}
+
+/**
+ * A cluster that the reader can act on while its clock runs. The engine (internal/teach/lessons/livecluster)
+ * supplies every state, sentence and verdict, and this class plays them back.
+ */
+export class ClusterFigure {
+  #id;
+  #data;
+  #run;
+  #picture;
+  #onSolved;
+  #isDemo = false; // The actions are not the reader's own.
+  #isPlaying = false;
+  #isVisible = false;
+  #hasStarted = false;
+  #speed = SPEEDS[0];
+  #lastFrameAt; // Undefined unless an animation frame is pending.
+  #outlined = {}; // What the log, the tasks and the strip were last drawn for.
+
+  #tasks;
+  #solved;
+  #notice = el("span", { class: "notice" });
+  #toggle = button("Play", () => this.#togglePlay(), { class: "play" });
+  #slow = button("Slow", () => this.#toggleSpeed(), { "aria-pressed": "false" });
+  #strip = el("svg", { "aria-hidden": "true", preserveAspectRatio: "none" });
+  #slider = el("input", {
+    type: "range",
+    "aria-label": "Time",
+    oninput: () => this.#seek(this.#slider.valueAsNumber * SLIDER_STEP),
+  });
+  #clock = el("span", { class: "time" });
+  #link = el("a", { href: "", title: "A link that replays this run" }, "Link");
+  #log = el("div", { class: "log", role: "log", tabindex: 0 });
+  #clusterNodes = el("pre", { tabindex: 0, hidden: true });
+  #error = el("p", { class: "feedback bad", role: "alert", hidden: true });
+
+  /** The arguments are those of a Figure. */
+  constructor(element, data, id, { onSolved, wasSolved, simulate }) {
+    const { cluster, live, views } = data;
+    this.#id = id;
+    this.#data = cluster;
+    this.#onSolved = onSolved;
+    const play = async (request) => {
+      const { view, error } = await simulate({ source: live.source, cluster: request });
+      return { clip: view?.clip, error };
+    };
+    this.#run = new Run(views[0].clip, play, (error) => this.#onClip(error));
+    this.#picture = new Picture(cluster, this.#run.frame, {
+      act: (action) => this.#act(action),
+      observe: (name) => this.#change({ observer: name === this.#run.observer ? "" : name }),
+    });
+    this.#tasks = cluster.tasks.map((task) => el("li", {}, task));
+    this.#solved = el("p", { class: "feedback good", role: "status" });
+    this.#log.ariaLabel = "Events";
+    element.className = "cluster";
+    setChildren(
+      element,
+      live.has_goal &&
+        el(
+          "div",
+          { class: wasSolved ? "tasks solved-before" : "tasks" },
+          el("ol", { "aria-label": "Tasks" }, this.#tasks),
+          this.#solved,
+          // This copy reserves the space, so that the buttons do not move when the reader succeeds.
+          el("p", { class: "feedback spacer" }, el("b", {}, "Solved. "), cluster.solved),
+        ),
+      this.#picture.element,
+      this.#controls(),
+      this.#error,
+      this.#log,
+      this.#clusterNodes,
+    );
+    this.#link.hash = element.closest("section").querySelector("h2 a")?.hash ?? id.replace(/-\d+$/, "");
+
+    const linked = linkedActions(id);
+    this.#isDemo = Boolean(linked);
+    if (linked) this.#run.change({ actions: linked });
+    new IntersectionObserver((entries) => this.#onScroll(entries.at(-1)), { threshold: [0, 0.6] }).observe(
+      element,
+    );
+    this.draw();
+  }
+
+  /** Draws the figure at the current width. */
+  draw() {
+    this.#picture.invalidate();
+    this.#show();
+  }
+
+  #controls() {
+    const step = (label, name, direction) =>
+      button(label, () => this.#jumpToNote(direction), { "aria-label": name, title: name, class: "jump" });
+    return el(
+      "div",
+      { class: "controls live" },
+      el("div", { class: "scrubber" }, el("div", {}, this.#strip, this.#slider, this.#notice), this.#clock),
+      this.#toggle,
+      step("‹", "Previous event", -1),
+      step("›", "Next event", 1),
+      this.#slow,
+      button("Reset", () => this.#restart([])),
+      this.#data.tasks.length > 0 && button("Show me", () => this.#restart(this.#data.solution)),
+      this.#link,
+    );
+  }
+
+  /** The clock runs only while the figure is on the screen. It starts when most of the figure first is. */
+  #onScroll({ isIntersecting, intersectionRatio }) {
+    this.#isVisible = isIntersecting;
+    const autoplays = intersectionRatio >= 0.6 && !this.#hasStarted && !reducedMotion.matches;
+    if (autoplays) this.#setPlaying(true);
+    this.#animate();
+  }
+
+  #onClip(error) {
+    if (error) {
+      this.#error.hidden = false;
+      this.#error.textContent = error;
+      this.#setPlaying(false);
+    }
+    this.#show();
+  }
+
+  #change(properties) {
+    this.#error.hidden = true;
+    this.#run.change(properties);
+    this.#show();
+  }
+
+  #act(action) {
+    this.#error.hidden = true;
+    this.#run.act(action);
+    this.#setPlaying(true);
+  }
+
+  #restart(actions) {
+    this.#isDemo = actions.length > 0;
+    this.#change({ actions, time: 0, observer: "" });
+    this.#setPlaying(this.#isDemo || !reducedMotion.matches);
+  }
+
+  #seek(time) {
+    this.#change({ time });
+    this.#setPlaying(false);
+  }
+
+  #jumpToNote(direction) {
+    const { clip, time } = this.#run;
+    const times = [0, ...clip.notes.map(({ at }) => at), clip.end];
+    this.#seek((direction > 0 ? times.find((at) => at > time) : times.findLast((at) => at < time)) ?? time);
+  }
+
+  #togglePlay() {
+    if (!this.#isPlaying) this.#change({ time: this.#run.time < this.#run.clip.end ? this.#run.time : 0 });
+    this.#setPlaying(!this.#isPlaying);
+  }
+
+  #toggleSpeed() {
+    this.#speed = SPEEDS.find((speed) => speed !== this.#speed);
+    this.#slow.ariaPressed = this.#speed < 1;
+  }
+
+  #setPlaying(isPlaying) {
+    this.#hasStarted = true;
+    this.#isPlaying = isPlaying;
+    this.#show();
+    this.#animate();
+  }
+
+  #animate() {
+    if (!this.#isPlaying || !this.#isVisible || this.#lastFrameAt !== undefined) return;
+    this.#lastFrameAt = performance.now();
+    requestAnimationFrame(() => {
+      const ms = Math.min(performance.now() - this.#lastFrameAt, MAX_FRAME_MS);
+      this.#lastFrameAt = undefined;
+      if (!this.#isPlaying) return;
+      const run = this.#run;
+      run.advance(ms * this.#speed);
+      if (!run.isWaiting && run.time >= run.clip.end) this.#isPlaying = false;
+      this.#animate();
+      this.#show();
+    });
+  }
+
+  #show() {
+    const run = this.#run;
+    const { clip, time, isWaiting } = run;
+    const setText = (element, content) => element.textContent === content || setChildren(element, content);
+    setText(this.#toggle, this.#isPlaying ? "Pause" : time < clip.end ? "Play" : "Replay");
+    setText(this.#clock, formatTime(time));
+    this.#slider.max = clip.end / SLIDER_STEP;
+    this.#slider.value = Math.floor(time / SLIDER_STEP);
+    this.#slider.ariaValueText = formatTime(time);
+    this.#picture.element.ariaBusy = isWaiting;
+    const isStarting = this.#isPlaying && clip.until === 0;
+    const view = run.observer && `as ${run.observer} sees it`;
+    setText(this.#notice, isStarting ? "starting…" : run.featured.length > 0 ? "slow motion" : view);
+    if (isWaiting) return;
+
+    this.#picture.show(run, reducedMotion.matches);
+    this.#log.hidden = Boolean(run.observer);
+    this.#clusterNodes.hidden = !run.observer;
+    if (run.observer)
+      setText(this.#clusterNodes, `${run.observer}> CLUSTER NODES\n${run.frame.cluster_nodes}`);
+    this.#showOutline();
+  }
+
+  /** Shows the notes, the tasks and the outcomes of requests up to the current moment. */
+  #showOutline() {
+    const { clip, time, actions } = this.#run;
+    const notes = clip.notes.filter(({ at }) => at <= time);
+    const periods = Math.floor((time / clip.end) * clip.outcomes.length);
+    const last = this.#outlined;
+    if (last.clip === clip && last.notes === notes.length && last.periods === periods) return;
+    this.#outlined = { clip, notes: notes.length, periods };
+
+    this.#showNotes(notes);
+    this.#showTasks(clip.done.filter((at) => at <= time).length);
+    this.#link.search =
+      actions.length > 0 ? new URLSearchParams({ [this.#id]: JSON.stringify(actions) }) : "";
+    this.#strip.setAttribute("viewBox", `0 0 ${clip.outcomes.length} 1`);
+    const bars = clip.outcomes.slice(0, periods).map(({ succeeded, failed }, x) => {
+      const share = failed / (succeeded + failed);
+      return (
+        share >= 0 && [
+          el("rect", { x, y: share, width: 0.85, height: 1 - share, class: "succeeded" }),
+          el("rect", { x, y: 0, width: 0.85, height: share, class: "failed" }),
+        ]
+      );
+    });
+    const marks = actions.map(({ at }) =>
+      el("path", { d: `M${(at / clip.end) * clip.outcomes.length},0v1`, class: "action" }),
+    );
+    setChildren(this.#strip, bars, marks);
+  }
+
+  /** Changes only the lines that differ, because a screen reader reads those that are added. */
+  #showNotes(notes) {
+    const lines = notes.map(({ at, text }) =>
+      el("p", {}, el("span", {}, formatTime(at)), " ", el("span", {}, text)),
+    );
+    const shown = [...this.#log.children];
+    const differs = shown.findIndex((line, i) => line.textContent !== lines[i]?.textContent);
+    const kept = differs < 0 ? shown.length : differs;
+    if (kept === shown.length && kept === lines.length) return;
+    for (const line of shown.slice(kept)) line.remove();
+    this.#log.append(...lines.slice(kept));
+    this.#log.scrollTop = this.#log.scrollHeight;
+  }
+
+  #showTasks(done) {
+    const isSolved = done > 0 && done === this.#tasks.length;
+    for (const [i, task] of this.#tasks.entries()) {
+      task.classList.toggle("done", i < done);
+      task.ariaCurrent = i === done ? "step" : null;
+    }
+    if (isSolved === this.#solved.hasChildNodes()) return;
+    setChildren(
+      this.#solved,
+      isSolved && [el("b", {}, this.#isDemo ? "Done. " : "Solved. "), this.#data.solved],
+    );
+    if (isSolved && !this.#isDemo) this.#onSolved();
+  }
+}
