@@ -52,6 +52,31 @@ func (s *Settings) LibraryOptions(changes, defaults patch.Patch) (options, lacki
 	return options, lacking
 }
 
+// ChainOptions returns options in the form in which to show them: without repeated parts, and with all calls on the
+// same builder in one chain, as in "Options.builder().a(1).b(2)".
+func ChainOptions(options []string) (chained []string) {
+	const start = ".builder()"
+	var parts []string
+	for _, option := range options {
+		for part := range strings.SplitSeq(option, "; ") {
+			parts = appendNew(parts, part)
+		}
+	}
+	chains := map[string]int{} // indexes in chained, by the type that is built
+	for _, part := range parts {
+		built, calls, hasBuilder := strings.Cut(part, start)
+		if i, ok := chains[built]; ok {
+			chained[i] += calls
+			continue
+		}
+		if hasBuilder && !strings.Contains(built, "(") { // The builder is not an argument of another call.
+			chains[built] = len(chained)
+		}
+		chained = append(chained, part)
+	}
+	return chained
+}
+
 // appendNew appends s to all, unless it is empty or already there.
 func appendNew(all []string, s string) []string {
 	if s == "" || slices.Contains(all, s) {

@@ -48,7 +48,7 @@ func TestLibraryOption(t *testing.T) {
 		{"go-redis", "client.read_from=replica; workload.w.read_from=any", "RouteRandomly: true"},
 		{"go-redis", "client.read_from=az-affinity", ""},
 		{"go-redis", "client.refresh_on.TIMEOUT=0s",
-			"call ReloadState(ctx) after the error, in a hook added with OnNewNode"},
+			"call ReloadState(ctx) after a connection error, a timeout or CLUSTERDOWN, in a hook added with OnNewNode"},
 		{"go-redis", "client.refresh_on.MOVED=never", ""},
 		{"go-redis", "client.pool.connect_retries=0", "DialerRetries: 1"},
 		{"go-redis@9.7.3", "client.pool.connect_retries=2", ""},
@@ -77,9 +77,10 @@ func TestLibraryOption(t *testing.T) {
 				"max_connections=3, timeout=None)"},
 		{"redis-py@4", "client.pool.blocking=true", ""},
 		{"redis-py@4", "client.retries=19", "cluster_error_retry_attempts=4"},
-		{"jedis", "client.max_attempts=9; client.retries=8", "maxAttempts(9)"},
+		{"jedis", "client.max_attempts=9; client.retries=8", "RedisClusterClient.builder().maxAttempts(9)"},
 		{"jedis", "client.timeout=1500us", ""},
-		{"lettuce@6", "client.refresh_on.MOVED=0s", "enableAdaptiveRefreshTrigger(MOVED_REDIRECT)"},
+		{"lettuce@6", "client.refresh_on.MOVED=0s",
+			"ClusterTopologyRefreshOptions.builder().enableAdaptiveRefreshTrigger(MOVED_REDIRECT)"},
 		{"lettuce", "client.retries=3", ""},
 		{"redisson", "client.retries=0", "setRetryAttempts(0)"},
 		{"redisson", "node.io_threads=2", ""},
@@ -91,6 +92,34 @@ func TestLibraryOption(t *testing.T) {
 	}
 	if got, ok := settingsWith(t, "client.timeout=1s").LibraryOption("client.timeout"); ok {
 		t.Errorf("without a library: got %q", got)
+	}
+}
+
+// Each call is on the builder that has it, and the calls on one builder form one expression.
+func TestOptionsOfSeveralBuilders(t *testing.T) {
+	for changes, want := range map[string][]string{
+		"lettuce; client.refresh_interval=5s; client.close_stale_connections=true; client.refresh_sources=2; " +
+			"client.when_disconnected=connect": {
+			"ClusterTopologyRefreshOptions.builder().enablePeriodicRefresh(Duration.ofMillis(5000))" +
+				".dynamicRefreshSources(false)",
+			"ClusterClientOptions.builder().nodeFilter(node -> !node.is(FAIL) && !node.is(EVENTUAL_FAIL))" +
+				".disconnectedBehavior(REJECT_COMMANDS)",
+			"use 2 of the nodes as seeds",
+		},
+		"jedis; client.timeout=1s; client.deadline=3s; client.pool.connect_timeout=1s; client.refresh_interval=9s": {
+			"DefaultJedisClientConfig.builder().socketTimeoutMillis(1000).connectionTimeoutMillis(1000)",
+			"RedisClusterClient.builder().maxTotalRetriesDuration(Duration.ofMillis(3000))" +
+				".topologyRefreshPeriod(Duration.ofMillis(9000))",
+		},
+	} {
+		var set patch.Patch
+		for _, change := range strings.Split(changes, "; ")[1:] {
+			set = set.Set(lastPath(change), 1)
+		}
+		options, _ := settingsWith(t, "client.library="+changes).LibraryOptions(set, nil)
+		if got := ChainOptions(options); !slices.Equal(got, want) {
+			t.Errorf("%s:\ngot  %q\nwant %q", changes, got, want)
+		}
 	}
 }
 

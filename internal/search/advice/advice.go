@@ -238,8 +238,8 @@ func (c *Candidate) describe() result.Mitigation {
 	if !c.isOwn {
 		m.Settings = patch.TOML(patch.Table{Path: patch.Key("strategy", c.Name), Settings: c.Patch()})
 	}
-	if m.Options, _ = c.Settings.LibraryOptions(c.changes(), nil); m.Options != nil {
-		m.Library = c.Settings.LibraryName()
+	if options, _ := c.Settings.LibraryOptions(c.changes(), nil); options != nil {
+		m.Library, m.Options = c.Settings.LibraryName(), scenario.ChainOptions(options)
 	}
 	for _, s := range c.changes() {
 		m.Paths = append(m.Paths, string(s.Path))

@@ -196,7 +196,8 @@ func (p *planner) describe(s *step, after *state) result.TransitionStep {
 	if s.kind != result.MachineStep || target.Provider() == "" { // A provider's memory limit comes with the node type.
 		out.Directives = target.Directives(s.set)
 	}
-	out.Options, out.Lacking = target.LibraryOptions(s.set, nil)
+	options, lacking := target.LibraryOptions(s.set, nil)
+	out.Options, out.Lacking = scenario.ChainOptions(options), lacking
 	if out.Options != nil || out.Lacking != nil {
 		out.Library = target.LibraryName()
 	}

@@ -189,7 +189,8 @@ func TestInstructions(t *testing.T) {
 	got := plan(t, request(t, parse(t, shop), "client.refresh_interval=6s",
 		"workload.app.read_from=az-affinity-replicas-and-primary", "cluster.primaries=5"))
 	refresh, reads, resharding := got.Steps[0], got.Steps[1], got.Steps[2]
-	if !slices.Equal(refresh.Options, []string{"enablePeriodicRefresh(Duration.ofMillis(6000))"}) {
+	const option = "ClusterTopologyRefreshOptions.builder().enablePeriodicRefresh(Duration.ofMillis(6000))"
+	if !slices.Equal(refresh.Options, []string{option}) {
 		t.Errorf("got the options %q", refresh.Options)
 	}
 	if !slices.Equal(reads.Lacking, []string{"workload.app.read_from"}) {
