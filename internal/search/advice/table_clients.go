@@ -37,10 +37,13 @@ var topologyMitigations = []mitigation{{
 			e = e.andIf(!prompt, entry("client.refresh_on", status.String()), "0s")
 		}
 		interval := p.affordableRefreshInterval()
+		if c.RefreshInterval > 0 {
+			interval = min(interval, c.RefreshInterval)
+		}
 		mayHang := !c.CloseStaleConnections && c.Timeout == 0 && (p.hangs() || c.WhenDisconnected == client.Wait)
-		e = e.alsoIf(c.RefreshMinInterval > time.Second, "client.refresh_min_interval", "1s",
-			"allow one reload per second").
-			andIf(c.RefreshInterval == 0 || c.RefreshInterval > interval, "client.refresh_interval", interval).
+		e = e.alsoIf(c.RefreshMinInterval > shortestRefreshInterval, "client.refresh_min_interval",
+			shortestRefreshInterval, "allow a reload every "+inWords(shortestRefreshInterval)).
+			andIf(c.RefreshInterval != interval, "client.refresh_interval", interval).
 			alsoIf(mayHang, "client.close_stale_connections", true, "close connections to failed nodes")
 		// While a primary is down, no slot map has a node that serves its slots. A dead replica can be avoided at once.
 		return e.onlyIf(p.usesSlotMap() && !c.Stateless && (!p.is(rule.NodeDown) || p.isOnReplica())).
@@ -277,12 +280,16 @@ var cacheMitigations = []mitigation{{
 // usesSlotMap reports whether the application's own clients route commands by slot.
 func (p *problem) usesSlotMap() bool { return p.isCluster() && p.Proxy.Pods == 0 }
 
-// affordableRefreshInterval returns the shortest whole number of seconds between slot map
-// reloads at which each node answers at most ten queries per second.
+// shortestRefreshInterval is the shortest time between periodic reloads of the slot map that any library has by
+// default, which is Redisson's. A failover takes longer, so more frequent reloads gain little.
+const shortestRefreshInterval = 5 * time.Second
+
+// affordableRefreshInterval returns the shortest whole number of seconds between slot map reloads, from
+// shortestRefreshInterval up, at which each node answers at most ten queries per second.
 func (p *problem) affordableRefreshInterval() time.Duration {
 	nodes := max(1, len(p.outcome.Nodes))
 	queries := p.Client.Processes * min(nodes, p.Client.RefreshSources)
-	return time.Duration(ceilDiv(queries, 10*nodes)) * time.Second
+	return max(shortestRefreshInterval, time.Duration(ceilDiv(queries, 10*nodes))*time.Second)
 }
 
 // hangs reports whether operations go unanswered or take a minute or more.
