@@ -3,6 +3,7 @@ package reports
 import (
 	"cmp"
 	"fmt"
+	"math"
 	"slices"
 	"strings"
 
@@ -14,6 +15,9 @@ import (
 
 // maxOptions is the number of options that a report without details shows.
 const maxOptions = 6
+
+// maxRanges is the number of slot ranges that a recommendation lists.
+const maxRanges = 30
 
 const interruptedSearch = "The search was interrupted, so some options may not have been tried."
 
@@ -124,6 +128,9 @@ func recommendationLines(a *result.Advice) (lines []doc.Line) {
 		if how := HowTo(a.Provider, m); how != "" {
 			lines = append(lines, line("", how))
 		}
+		if moves := describeMoves(m.Moves, maxRanges); moves != "" {
+			lines = append(lines, line("", moves))
+		}
 		lines = append(lines, line("", describeOption(r, s)))
 		if catch := describeCatch(s); catch != "" {
 			lines = append(lines, line("", catch))
@@ -133,6 +140,28 @@ func recommendationLines(a *result.Advice) (lines []doc.Line) {
 		}
 	}
 	return lines
+}
+
+// describeMoves says which slots to move where or, if they form more than limit ranges, how to see them. It returns
+// "" if there are none.
+func describeMoves(moves []result.SlotMove, limit int) string {
+	var clauses []string
+	ranges := 0
+	for _, m := range moves {
+		to := "primary"
+		if m.IsNew {
+			to = "the new primary"
+		}
+		clauses = append(clauses, fmt.Sprintf("%s to %s %d", text.List(m.Ranges), to, m.To))
+		ranges += len(m.Ranges)
+	}
+	switch {
+	case ranges == 0:
+		return ""
+	case ranges > limit:
+		return "Add --details to see the " + text.Plural(ranges, "slot range") + " to move."
+	}
+	return "Slots to move: " + strings.Join(clauses, "; ") + "."
 }
 
 // disallowedLines names the obvious fixes that the managed service does not allow.
@@ -264,6 +293,9 @@ func optionSummary(a *result.Advice, m result.Mitigation) string {
 	msg := m.Name + ": " + sentence(instruction(m.Changes))
 	if how := HowTo(a.Provider, m); how != "" {
 		msg += " " + strings.TrimSuffix(how, ".") + "."
+	}
+	if moves := describeMoves(m.Moves, math.MaxInt); moves != "" {
+		msg += " " + moves
 	}
 	msg += " It " + describeVerdict(&s.SLO) + "."
 	retest := cmp.Or(m.Retest, new(result.Retest))

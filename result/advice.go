@@ -52,6 +52,15 @@ type Mitigation struct {
 	Directives []string `json:"directives,omitempty"` // its changes to the servers, as lines of their configuration
 	// Procedures says how [Advice.Provider] makes the changes online, in clauses such as "uses online resharding".
 	Procedures []string `json:"procedures,omitempty"`
+	// Moves is set if it improves on the original, and needs the slots in a particular placement.
+	Moves []SlotMove `json:"slot_moves,omitempty"`
+}
+
+// A SlotMove lists the slots that a primary takes over from others.
+type SlotMove struct {
+	To     int      `json:"to"`           // the number of the primary; today's keep theirs
+	IsNew  bool     `json:"new,omitzero"` // the primary has to be added
+	Ranges []string `json:"ranges"`       // in ascending order, such as "0-99" and "200"
 }
 
 // A Side says where a change is made.

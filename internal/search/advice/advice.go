@@ -234,6 +234,7 @@ func (c *Candidate) describe() result.Mitigation {
 		Directives: c.Settings.Directives(c.changes()),
 		Procedures: c.each(c.procedure),
 		Retest:     c.retest,
+		Moves:      c.moves,
 	}
 	if !c.isOwn {
 		m.Settings = patch.TOML(patch.Table{Path: patch.Key("strategy", c.Name), Settings: c.Patch()})

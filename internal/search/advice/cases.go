@@ -33,7 +33,7 @@ func (a *advisor) find() (*result.Advice, error) {
 		findOptions := func() error { return a.findOptions(a.ownStrategies()...) }
 		steps = append(steps, a.removeParts, findOptions)
 	}
-	steps = append(steps, a.retestLeaders, a.searchOtherCases, a.retestLeaders, a.findCauses)
+	steps = append(steps, a.retestLeaders, a.searchOtherCases, a.retestLeaders, a.findCauses, a.planMoves)
 	var err error
 	for _, step := range steps {
 		if err == nil {

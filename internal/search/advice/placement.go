@@ -6,6 +6,7 @@ import (
 
 	"hotslot/internal/rule"
 	"hotslot/internal/scenario"
+	"hotslot/internal/search/transition"
 	"hotslot/internal/text"
 	"hotslot/result"
 	"hotslot/sim/slots"
@@ -107,4 +108,18 @@ func (p *problem) isolateSlot() edit {
 // placesSlots reports whether e changes the rule or the list by which slots are assigned to primaries.
 func (e edit) placesSlots() bool {
 	return e.sets("cluster.slots") || e.sets("cluster.balance") || e.sets("cluster.isolate")
+}
+
+// planMoves finds the slots to move for each option that helps and has a placement of its own.
+func (a *advisor) planMoves() (err error) {
+	for _, c := range a.search.ranked() {
+		hasSlots := a.original.Settings.Cluster.HasSlots() && c.Settings.Cluster.HasSlots()
+		if !hasSlots || !c.Result.Improves || !(edit{patch: c.changes()}).placesSlots() {
+			continue
+		}
+		if c.moves, err = transition.Moves(a.lab, a.original.trial, c.trial); err != nil {
+			return err
+		}
+	}
+	return nil
 }

@@ -37,6 +37,7 @@ type Candidate struct {
 	isExtended bool               // the search has tried adding to it
 	stuckOn    *result.Diagnostic // why it does not recover from a failure, if its retest found that
 	retest     *result.Retest     // nil until it has been retested
+	moves      []result.SlotMove  // see [result.Mitigation.Moves]
 }
 
 // A Runner simulates candidates. It leaves the Result nil if a candidate is invalid or too large to simulate.
@@ -215,7 +216,7 @@ func (s *search) try(all ...*Candidate) error {
 // further without meeting the SLO.
 func (s *search) record(c *Candidate) {
 	c.Result.Caveats = union(c.Result.Caveats, c.caveats()...)
-	c.Result.DeclaredTradeOffs = c.each(func(p Proposal) string { return p.TradeOff })
+	c.Result.DeclaredTradeOffs = c.tradeOffs()
 	for _, p := range c.Proposals {
 		needsDowntime := p.permission.Access == catalog.WithDowntime
 		c.Result.LastResort = c.Result.LastResort || p.mitigation.isLastResort || needsDowntime
@@ -425,6 +426,17 @@ func (c *Candidate) changes() (all patch.Patch) {
 func (c *Candidate) each(f func(Proposal) string) (all []string) {
 	for _, p := range c.Proposals {
 		all = union(all, f(p))
+	}
+	return all
+}
+
+// tradeOffs returns the trade-offs that the mitigations of c declare, without those that an earlier one has named.
+func (c *Candidate) tradeOffs() (all []string) {
+	var named []string
+	for _, p := range c.Proposals {
+		before := len(named)
+		named = union(named, strings.Split(p.TradeOff, "; ")...)
+		all = union(all, strings.Join(named[before:], "; "))
 	}
 	return all
 }

@@ -5,6 +5,7 @@ import (
 	"context"
 	"slices"
 
+	"hotslot/internal/run/lab"
 	"hotslot/internal/scenario"
 	"hotslot/result"
 	"hotslot/sim/migration"
@@ -111,6 +112,40 @@ func matched(before, wanted *slots.Table, from, to int, sizes []int64) *slots.Ta
 		after[slot] = numbers[owner]
 	}
 	return after
+}
+
+// Moves returns the slots that each primary must take over to get from the placement in a plain run of one trial to
+// that of another. Both must have slots. Errors are those of [lab.Lab.Owners] and [lab.Lab.SlotSizes].
+func Moves(l *lab.Lab, today, target lab.Trial) (all []result.SlotMove, err error) {
+	before, err := l.Owners(today)
+	if err != nil {
+		return nil, err
+	}
+	wanted, err := l.Owners(target)
+	if err != nil {
+		return nil, err
+	}
+	sizes, err := l.SlotSizes(target)
+	if err != nil {
+		return nil, err
+	}
+	from, to := today.Settings().Cluster.Primaries, target.Settings().Cluster.Primaries
+	takers := matched(before, wanted, from, to, sizes)
+	for slot, owner := range before {
+		if takers[slot] == owner {
+			takers[slot] = slots.None
+		}
+	}
+	for primary := range max(from, to) {
+		move := result.SlotMove{To: primary, IsNew: primary >= from}
+		for _, r := range slots.Ranges(takers, slots.Owner(primary)) {
+			move.Ranges = append(move.Ranges, r.String())
+		}
+		if move.Ranges != nil {
+			all = append(all, move)
+		}
+	}
+	return all, nil
 }
 
 // moving returns the slots that change their owner, in ascending order.
