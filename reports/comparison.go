@@ -133,13 +133,23 @@ func Compare(r *result.Result, g Goal) Comparison {
 			continue
 		}
 		v := g.Readings[s.Name]
-		row := ComparisonRow{s.Name, s.SLO.Verdict, v.Value, v.Text, v.Rising || v.AtLeast, v.Limit, VerdictNote(s, q)}
+		isOpenEnded := v.Rising || v.AtLeast
+		row := ComparisonRow{s.Name, ShownVerdict(s), v.Value, v.Text, isOpenEnded, v.Limit, VerdictNote(s, q)}
 		if showsLoad && !s.IsClosedLoop() && s.Peak == nil { // The mean load is no measure for the peak.
 			row.Reference = s.Offered
 		}
 		c.Rows = append(c.Rows, row)
 	}
 	return c
+}
+
+// ShownVerdict returns the verdict that gives s its mark and its color. It is that on the SLO, except that an option
+// which has failed a retest counts as a miss.
+func ShownVerdict(s *result.Strategy) result.Verdict {
+	if s.Refuted {
+		return result.Fail
+	}
+	return s.SLO.Verdict
 }
 
 // VerdictNote returns the verdict on s for a chart of q. If q is not why it misses the SLO, the
@@ -152,6 +162,8 @@ func VerdictNote(s *result.Strategy, q result.Quantity) string {
 	})
 	doesLess := func(t result.TradeOff) bool { return t.SkipsWork() && !isCondition(t) }
 	switch {
+	case s.Refuted && s.SLO.Verdict != result.Fail:
+		return "fails a retest"
 	case s.SLO.IsMet() && slices.ContainsFunc(s.TradeOffs, doesLess):
 		return "meets SLO with less work"
 	case s.SLO.IsMet() && (len(s.Caveats) > 0 || s.SkipsWork()):

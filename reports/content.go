@@ -121,7 +121,7 @@ func NewContent(r *result.Result) *Content {
 		s := &r.Strategies[i]
 		descriptions, settings := describeChanges(s, baseline)
 		content := StrategyContent{Changes: strings.Join(append(descriptions, settings...), "; ")}
-		content.Color, content.CPU = palette.Of(s.SLO.Verdict).CSS(), formatCPU(s)
+		content.Color, content.CPU = palette.Of(ShownVerdict(s)).CSS(), formatCPU(s)
 		content.HasLatency = s.HasLatency()
 		content.P99Limit = p99Limit(s)
 		content.Outcome = outcomeOf(r, s)

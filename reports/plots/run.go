@@ -55,7 +55,7 @@ func newRun(r *result.Result) *run {
 		r.Model.Version, text.Plural(len(r.Seeds), "seed"), text.Seconds(r.Duration)+" measured")
 	for _, s := range r.Ordered() {
 		if s.Seeds > 0 {
-			out.strategies = append(out.strategies, strategy{s, verdictColor(s.SLO.Verdict)})
+			out.strategies = append(out.strategies, strategy{s, verdictColor(reports.ShownVerdict(s))})
 		}
 	}
 	if s := reports.Winner(r); s != nil {

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -14,6 +15,8 @@ import (
 	"hotslot/internal/run/lab"
 	"hotslot/internal/scenario"
 	"hotslot/internal/testutil/tier"
+	"hotslot/reports"
+	"hotslot/reports/doc"
 	"hotslot/result"
 )
 
@@ -246,6 +249,13 @@ func TestLuckyFixIsRefuted(t *testing.T) {
 	}
 	if lead := a.Result.Lead(); !a.Result.Strategy("buffered-counter").Refuted || lead.Name != "sharded-counter" {
 		t.Errorf("got %s", summary(a))
+	}
+	var out strings.Builder
+	if err := reports.Advice(a, false).WriteText(&out, doc.Unwrapped, false); err != nil {
+		t.Fatal(err)
+	}
+	if !regexp.MustCompile(`(?m)^✗ +buffered-counter .*misses the SLO in a longer run`).MatchString(out.String()) {
+		t.Errorf("the option is not marked as a miss:\n%s", &out)
 	}
 }
 
