@@ -64,7 +64,7 @@ func columns(r *result.Result) []column {
 	return append(all,
 		column{header: "MONTHLY COST", showIfIdle: true, cell: cost},
 		column{header: "TRADE-OFFS", showIfIdle: true, cell: func(s *result.Strategy) string {
-			return tradeOffCell(s, all)
+			return tradeOffCell(s, &r.Strategies[r.Baseline], all)
 		}})
 }
 
@@ -293,7 +293,7 @@ func strategies(r *result.Result, rows []*result.Strategy) text.Table {
 	}
 	for _, s := range rows {
 		row := make([]string, len(t.Headers))
-		row[0], row[1] = verdictMark(s.SLO.Verdict), s.Name
+		row[0], row[1] = verdictMark(ShownVerdict(s)), s.Name
 		if s.Seeds == 0 {
 			row[2] = "not run"
 		} else {

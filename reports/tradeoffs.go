@@ -3,6 +3,7 @@ package reports
 import (
 	"cmp"
 	"fmt"
+	"math"
 	"slices"
 	"strings"
 
@@ -29,9 +30,13 @@ var tradeOffMetrics = map[result.TradeOffKind]metric.ID{
 }
 
 // tradeOffCell describes the trade-offs of s, except for those that the other columns or its problem already state.
-func tradeOffCell(s *result.Strategy, others []column) string {
+func tradeOffCell(s, base *result.Strategy, others []column) string {
+	// Its recovery time shows that s is a failure test, and such a test has its own duration.
+	addsFault := s.Accounting.Fault != nil && base.Accounting.Fault == nil
 	isStated := func(t result.TradeOff) bool {
 		switch t.Kind {
+		case result.EventChanged, result.WindowChanged:
+			return addsFault
 		case result.CrossSlotErrors: // The column of errors names their most frequent kind.
 			return slices.Index(errorKinds(s.Errors), "CROSSSLOT") == 0
 		case result.FailingWork: // The problem of a server explains a wait, and does not say which workload fails.
@@ -42,7 +47,33 @@ func tradeOffCell(s *result.Strategy, others []column) string {
 		id, ok := tradeOffMetrics[t.Kind]
 		return ok && slices.ContainsFunc(others, func(c column) bool { return c.metric == id })
 	}
-	return describeTradeOffs(slices.DeleteFunc(slices.Clone(s.TradeOffs), isStated), s.Caveats)
+	return describeTradeOffs(slices.DeleteFunc(withLowerLoad(s, base), isStated), s.Caveats)
+}
+
+// withLowerLoad returns a copy of the trade-offs of s. If s lowers the setting load, that replaces the share of the
+// work that each workload leaves out for this reason.
+func withLowerLoad(s, base *result.Strategy) []result.TradeOff {
+	const tolerance = 0.2 // for the sampling error of a light load
+	all := slices.Clone(s.TradeOffs)
+	factor := loadFactor(valueIn(s, base, "load")) / loadFactor(valueIn(base, s, "load"))
+	if !(factor < 1) {
+		return all
+	}
+	all = slices.DeleteFunc(all, func(t result.TradeOff) bool {
+		return t.Kind == result.LessWork && math.Abs(1-t.Value-factor) <= tolerance*factor
+	})
+	return slices.Insert(all, 0, result.TradeOff{Kind: result.MoreLoad, Value: factor})
+}
+
+// loadFactor returns a value of the setting load as a number.
+func loadFactor(value any) float64 {
+	switch n := value.(type) {
+	case float64:
+		return n
+	case int64:
+		return float64(n)
+	}
+	return 1
 }
 
 // isCondition reports whether t is something that must be true of the application, rather than a cost.
@@ -162,7 +193,7 @@ func formatLimitation(c result.TradeOff) string {
 	case result.LostMessages:
 		return share + " of messages lost"
 	case result.MoreLoad:
-		return text.Ratio(c.Value) + "x the offered load"
+		return text.Factor(c.Value) + " the offered load"
 	case result.EventOff:
 		return "turns off the event " + c.Subject
 	case result.EventChanged:

@@ -32,7 +32,7 @@ func (s *Scenario) Notes() []string {
 	}
 	for i, text := range texts {
 		if names := affected[text]; len(names) < len(s.Strategies) {
-			texts[i] += " (applies to " + strings.Join(names, ", ") + ")"
+			texts[i] += " (applies to " + firstNames(names) + ")"
 		}
 	}
 	const long = 10 * time.Minute
@@ -42,6 +42,15 @@ func (s *Scenario) Notes() []string {
 				"duration, or --max-time", cpu.Round(time.Minute)))
 	}
 	return append(texts, s.unusedSettingNotes()...)
+}
+
+// firstNames lists a few names, and counts the rest.
+func firstNames(names []string) string {
+	const most = 4
+	if len(names) <= most {
+		return strings.Join(names, ", ")
+	}
+	return fmt.Sprintf("%s and %d more", strings.Join(names[:most-1], ", "), len(names)-(most-1))
 }
 
 // notes returns the notes for one strategy, each prefixed with a setting path.

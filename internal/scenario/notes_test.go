@@ -43,6 +43,8 @@ func TestNotes(t *testing.T) {
 		played + "speed = 0.4\n":                                   nil,
 		played + "rate = \"0.3/s\"\n":                              nil,
 		played + "[strategy.a]\n[strategy.b]\nduration = \"3s\"\n": {over + " (applies to a)"},
+		played + "[strategy]\na = {}\nb = {}\nc = {}\nd = {}\ne = {}\nf.duration = \"3s\"\n": {
+			over + " (applies to a, b, c and 2 more)"},
 		cached + "ttl = \"10s\"\n": {
 			"client.cache.ttl: the TTL of 10s is longer than the run, so no entry expires" + whole},
 		cached + "ttl = \"10s\"\ninvalidate = \"tracking\"\n": nil,
