@@ -243,6 +243,9 @@ func DescribeFailure(f *result.Failure) string {
 	if lost := math.Round(f.LostWrites); lost > 0 {
 		msg += " and " + text.Plural(lost, "lost write")
 	}
+	if tail := explainTail(f.Tail); f.Recovered && tail != "" {
+		msg += ". " + text.Capitalize(tail)
+	}
 	if f.LongestWait > max(1, f.Recovery/2) { // Clients that wait out the outage have few errors to show for it.
 		msg += ". Requests hang for up to " + text.Seconds(f.LongestWait)
 	}

@@ -46,6 +46,9 @@ func describeFault(s *result.Strategy, f *result.Fault, failed string) string {
 		course += "; meanwhile, " + text.List(damage)
 	}
 	clauses = append(clauses, course)
+	if tail := explainTail(f.Tail); f.Recovered && tail != "" {
+		clauses = append(clauses, tail)
+	}
 	if f.Recovered && f.LateFailuresS > 0 {
 		clauses = append(clauses, "operations from the outage still time out at "+text.Seconds(f.LateFailuresS))
 	}
@@ -80,6 +83,19 @@ func recoveryClause(s *result.Strategy, f *result.Fault) string {
 		return fmt.Sprintf("in %d of %d runs, %s", f.UnrecoveredSeeds, s.Seeds, clause)
 	}
 	return clause
+}
+
+// explainTail says why an outage lasts well beyond the return of the last primary, or returns "" if it does not.
+func explainTail(t result.Tail) string {
+	const notable = 2 // seconds; an operation counts as hanging after 1 s
+	if t.Seconds < notable {
+		return ""
+	}
+	reason := "some operations still fail or wait over 1 s"
+	if t.StaleS > t.Seconds/2 {
+		reason = "some clients still send to the wrong node"
+	}
+	return "for the last " + text.Seconds(t.Seconds) + " of the outage, every shard has a primary, but " + reason
 }
 
 // outagesClause lists the first few outages, each with the fault that it begins with.

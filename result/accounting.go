@@ -97,6 +97,7 @@ type Fault struct {
 	// RecoveryS is the time that the longest outage lasts, which is the metric recovery_time. Without a
 	// recovery, it is the time from the start of the last outage until the end of the run.
 	RecoveryS float64 `json:"recovery_s"`
+	Tail      Tail    `json:"tail,omitzero"` // of the longest outage
 	// LateFailuresS is the time until which operations from an outage keep failing after it has ended, because of
 	// a long timeout. It is 0 if none do.
 	LateFailuresS float64 `json:"late_failures_until_s,omitzero" seeds:"max"`
@@ -120,4 +121,12 @@ type Fault struct {
 	// Unprotected is the number of primaries that had a replica before the fault and have no
 	// running replica at the end of the run.
 	Unprotected int `json:"unprotected_primaries,omitzero"`
+}
+
+// A Tail is the last part of an outage, in which every slot is served again but operations still fail or hang. It is
+// zero if no slot was unserved, or if service does not recover.
+type Tail struct {
+	Seconds float64 `json:"duration_s"`
+	// StaleS is the part of it in which operations start that fail because they are sent to the wrong node.
+	StaleS float64 `json:"stale_s,omitzero"`
 }

@@ -144,6 +144,7 @@ type Failure struct {
 	At             float64 `json:"at_s"`                   // time since the start of the run
 	Recovered      bool    `json:"recovered"`              // see [Fault.Recovered]
 	Recovery       float64 `json:"recovery_s"`             // see [Fault.RecoveryS]
+	Tail           Tail    `json:"tail,omitzero"`          // see [Fault.Tail]
 	Outage         float64 `json:"outage_s"`               // longest time that a slot had no primary
 	FailedRequests float64 `json:"failed_requests"`        // including those that were never answered
 	LongestWait    float64 `json:"longest_wait_s"`         // latency of the slowest request

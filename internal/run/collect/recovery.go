@@ -171,6 +171,26 @@ func (r *Run) disruptions(firstFault sim.Time) (all []outage) {
 	return all
 }
 
+// tailOf returns the part of o, which must have ended, that follows the last time at which a slot was not served.
+func (r *Run) tailOf(o outage) (tail result.Tail) {
+	served := o.from
+	for _, unserved := range r.cl.Outage.Each {
+		if unserved.To <= o.to {
+			served = max(served, unserved.To)
+		}
+	}
+	if served == o.from {
+		return tail
+	}
+	tail.Seconds = o.to.Sub(served).Seconds()
+	for _, t := range r.cl.Streaks(checker.StaleSlotMap) {
+		if t.LastStart <= o.to {
+			tail.StaleS = max(tail.StaleS, t.LastStart.Sub(served).Seconds())
+		}
+	}
+	return tail
+}
+
 // describeOutages sets the fields of f that describe the outages. The faults are indexes of scenario events.
 func (r *Run) describeOutages(f *result.Fault, faults []int, outages []outage) {
 	took, recovered := recoveryTime(outages)
@@ -187,6 +207,9 @@ func (r *Run) describeOutages(f *result.Fault, faults []int, outages []outage) {
 		}
 		f.Outages = append(f.Outages, described)
 
+		if recovered && o.to.Sub(o.from) == took {
+			f.Tail = r.tailOf(o)
+		}
 		if o.failures.Last.Sub(o.to) > clientstats.HangTime {
 			f.LateFailuresS = seconds(o.failures.Last)
 		}

@@ -146,6 +146,7 @@ func describeFailure(nodes string, run *result.Strategy) *result.Failure {
 		At:             story.Trigger.AtS,
 		Recovered:      story.Recovered,
 		Recovery:       story.RecoveryS,
+		Tail:           story.Tail,
 		Outage:         run.Control.LongestOutage() / 1e6,
 		FailedRequests: run.Errors.Count(),
 		LongestWait:    run.Latency.Max / 1e6,
