@@ -122,7 +122,7 @@ func (s search) maxThroughputChart() *Chart {
 	} else if s.Partial {
 		title = "The search was interrupted before it found a capacity"
 	}
-	c := newChart("max-throughput", title, "Maximum throughput, with no headroom."+s.limitsNote())
+	c := newChart("max-throughput", title, "Maximum throughput that meets the SLO."+s.limitsNote())
 	bars := newBarChart(rows, text.Rate)
 	bars.referenceName = "scenario's load"
 	bars.draw(c.figure)

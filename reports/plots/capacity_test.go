@@ -134,6 +134,9 @@ func TestPointsHaveTheColorOfTheirVerdict(t *testing.T) {
 	if len(findShapes(c, meets)) != 2 || len(missed) != 1 || missed[0].bottom > findShapes(c, limitPen)[0].top {
 		t.Errorf("got red points at %v, want only one, above the limit", missed)
 	}
+	if about := findChart(t, ForCapacity(search), "max-throughput").About; strings.Contains(about, "no headroom") {
+		t.Errorf("%q contradicts %q", about, c.About)
+	}
 	s.Curve[2].Verdict = result.Fail
 	if c = findChart(t, ForCapacity(search), "p99-vs-load"); !strings.Contains(c.About, "for another reason") {
 		t.Errorf("%q does not explain the red point below the limit", c.About)
