@@ -164,3 +164,15 @@ func TestInconclusiveLimit(t *testing.T) {
 		t.Errorf("got %q, want %q", got, want)
 	}
 }
+
+// The cost of transfer follows the load, so the heading says when that is not the scenario's.
+func TestCapacityCostHeading(t *testing.T) {
+	for vary, want := range map[string]string{"": "MONTHLY COST AT MAX", "cluster.primaries": "MONTHLY COST"} {
+		s := result.StrategyCapacity{Name: "a", Factor: [2]result.Number{2, 3}}
+		s.Cost.PricePerMonth = 700
+		table := capacityTable(&result.Capacity{Vary: vary, Currency: "$", Strategies: []result.StrategyCapacity{s}})
+		if got := table.Headers[slices.Index(table.Rows[0], "$700")]; got != want {
+			t.Errorf("varying %q: got %q, want %q", vary, got, want)
+		}
+	}
+}

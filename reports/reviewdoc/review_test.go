@@ -3,6 +3,7 @@ package reviewdoc
 import (
 	"regexp"
 	"slices"
+	"strings"
 	"testing"
 
 	"hotslot/internal/metric"
@@ -180,5 +181,76 @@ func TestLargestMissComesFirst(t *testing.T) {
 		missed.Label = "memory"
 		c.SLO.Thresholds = append([]result.Threshold{missed}, c.SLO.Thresholds...)
 		wantNumbers(t, example().describeMiss(c), want...)
+	}
+}
+
+func TestAssumedFailureTimeout(t *testing.T) {
+	v := example()
+	failure := &result.Failure{Nodes: result.BusiestPrimary, Recovered: true, Recovery: 21, FailedRequests: 7, CPU: 0.5}
+	v.Options[0].Checks = append(v.Options[0].Checks, &result.Check{Kind: result.FailureRun, Failure: failure})
+	wantNumbers(t, v.worstFailure().Text, "21", "7", "50") // The scenario states the timeout.
+	v.AssumedDetection = 15
+	wantNumbers(t, v.worstFailure().Text, "21", "7", "50", "15")
+	failure.Recovery = 3 // It does not wait for the timeout.
+	wantNumbers(t, v.worstFailure().Text, "3", "7", "50")
+}
+
+func TestRecoveryThatOutlastsTheFailover(t *testing.T) {
+	v := example()
+	v.Options[0].Checks = append(v.Options[0].Checks, &result.Check{Kind: result.FailureRun, Failure: &result.Failure{
+		Recovered: true, Recovery: 21, FailedRequests: 7, CPU: 0.5, Tail: result.Tail{Seconds: 5, StaleS: 5},
+	}})
+	wantNumbers(t, v.worstFailure().Text, "21", "7", "5", "50")
+}
+
+// The nodes cost $1,200.
+func TestHintAboutPurpose(t *testing.T) {
+	for _, test := range []struct {
+		transfer float64
+		purpose  string
+		want     bool
+	}{{1000, "", true}, {1000, "lock", false}, {100, "", false}} {
+		v := example()
+		v.Options[0].Checks[0].Monthly.Transfer = &test.transfer
+		v.Workloads = []result.ReviewWorkload{{Purpose: test.purpose}}
+		isHint := func(l doc.Line) bool { return strings.Contains(l.Text, `purpose = "cache"`) }
+		if got := slices.ContainsFunc(v.toCheck(), isHint); got != test.want {
+			t.Errorf("%+v: got %v", test, got)
+		}
+	}
+}
+
+func TestRowForTransfer(t *testing.T) {
+	for transfer, want := range map[float64][][]string{
+		0: {{"Cost per month", "$600", "$1,200", "$1,000"}},
+		50: {
+			{"Cost per month", "$650", "$1,250", "$1,050"},
+			{"Of which traffic between zones", "$50", "$50", "$50"},
+		},
+	} {
+		v := example()
+		for _, o := range append(v.Options, v.Today) {
+			o.Checks[0].Monthly.Transfer = &transfer
+		}
+		got := slices.DeleteFunc(
+			v.comparison().Rows,
+			func(row []string) bool { return !strings.HasPrefix(row[1], "$") },
+		)
+		if !slices.EqualFunc(got, want, slices.Equal) {
+			t.Errorf("got  %q\nwant %q", got, want)
+		}
+	}
+}
+
+// A review that is stopped when it has only ruled options out does not claim that none can pass.
+func TestNoAnswerYet(t *testing.T) {
+	v := example()
+	v.Verdict, v.Options = result.Inconclusive, v.Options[1:3]
+	if got := v.answer().Label; !strings.HasPrefix(got, "No option") {
+		t.Errorf("a complete review says %q", got)
+	}
+	v.Unfinished = []string{"confirming the answer"}
+	if got := v.answer(); got != (doc.Line{Label: "The review has no answer yet."}) {
+		t.Errorf("a stopped review says %q", got)
 	}
 }

@@ -71,7 +71,7 @@ func (v *review) transitionLines() (b doc.Block) {
 		add(m.NeedsDowntime || m.Kind == result.NewClusterStep, "needs downtime")
 		add(m.IsRefused, "not possible on "+m.provider)
 		add(len(m.Options) > 0, "in "+m.Library+": "+strings.Join(m.Options, "; "))
-		add(len(m.Lacking) > 0, m.Library+" has no such option")
+		add(len(m.Lacking) > 0, m.Library+" has no option for "+text.List(m.Lacking))
 		if r := m.Resharding; r != nil && r.Sample != nil {
 			add(true, "an estimated "+estimatedTime(r.Sample))
 			add(r.Sample.Check.Load < 1, "at "+sampleLoad(r.Sample))

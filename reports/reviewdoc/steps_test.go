@@ -30,7 +30,11 @@ func TestSteps(t *testing.T) {
 			"1. Refresh. In lettuce: enable().", "--cluster-use-empty-masters --cluster-pipeline 1.",
 			"9 GB move, in an estimated 10 to 20 minutes", "memory goes from 60% to 30%", "P99 is 2 ms (today 1 ms)",
 			"3. Change the nodes from big to small (memory then at 60%).", "the time for step 3,",
-		}, []string{"no such option", "ranges below"}},
+		}, []string{"no option", "ranges below"}},
+		{"partly supported", "", []result.TransitionStep{
+			{Kind: result.ClientStep, Changes: []result.Change{{Action: "refresh"}}, After: state(3, "big", 0.6),
+				Library: "jedis", Options: []string{"enable()"}, Lacking: []string{"client.a"}},
+		}, []string{"(in jedis: enable(); jedis has no option for client.a)"}, nil},
 		{"restore", "ElastiCache", []result.TransitionStep{
 			{Kind: result.NewClusterStep, After: state(2, "big", 0.9), NeedsDowntime: true,
 				Procedure:  "takes a restore",
@@ -62,5 +66,42 @@ func TestSteps(t *testing.T) {
 				}
 			}
 		})
+	}
+}
+
+// A managed service has no Sentinels of which its users would know.
+func TestSentinelsInSteps(t *testing.T) {
+	state := func(kind string, replicas int) result.ClusterState {
+		return result.ClusterState{Kind: kind, Shards: 1, Replicas: replicas}
+	}
+	for _, test := range []struct {
+		kind   result.StepKind
+		before result.ClusterState
+		want   string
+	}{
+		{result.ModeStep, state("standalone", 1), "Clients must ask the Sentinels"},
+		{result.ReplicasStep, state("sentinel", 2), "SENTINEL RESET"},
+	} {
+		m := move{&result.TransitionStep{Kind: test.kind, After: state("sentinel", 1)}, &test.before, ""}
+		if got := m.instructions(); !strings.Contains(got, test.want) {
+			t.Errorf("%q is missing from: %s", test.want, got)
+		}
+		m.provider = "ElastiCache"
+		if got := m.action() + m.instructions(); strings.Contains(strings.ToLower(got), "sentinel") {
+			t.Errorf("on a managed service: %s", got)
+		}
+	}
+}
+
+func TestReshardingIsNotBlamedForAnExistingMiss(t *testing.T) {
+	missed := option(3, 0.5, 9000).Checks[0]
+	missed.Load = 1
+	r := &result.Resharding{Sample: &result.ReshardingSample{Check: missed}}
+	for p99, want := range map[float64]string{800: "so reshard when traffic is low", 9000: "with or without"} {
+		v := example()
+		v.Today = option(3, 0.5, p99)
+		if got := v.whileResharding(r); !strings.Contains(got, want) {
+			t.Errorf("%q is missing from: %s", want, got)
+		}
 	}
 }
