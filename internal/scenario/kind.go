@@ -35,7 +35,8 @@ func Kinds() []KindInfo {
 		{KindCluster, "Redis Cluster: nodes own hash slots, redirect clients and fail over automatically"},
 		{KindStandalone, "one primary, regardless of cluster.primaries, and its replicas; " +
 			"no failover and no cross-slot restrictions"},
-		{KindSentinel, "one primary and its replicas, monitored by Sentinels; no cross-slot restrictions"},
+		{KindSentinel, "one primary and its replicas, monitored by Sentinels, or a managed service with " +
+			"cluster mode disabled; no cross-slot restrictions"},
 		{KindClientSharded,
 			"cluster.primaries independent servers without replicas; clients shard the keys across them"},
 		{KindHazelcast, "a Hazelcast data grid with cluster.primaries members, 271 partitions and one thread per core"},

@@ -46,7 +46,7 @@ type Settings struct {
 
 // Cluster describes the deployment, which need not be a Redis Cluster.
 type Cluster struct {
-	Kind         Kind   `toml:"kind" default:"cluster" list:"clusters" about:"deployment type; see simulate list clusters"`
+	Kind         Kind   `toml:"kind" default:"cluster" list:"clusters" about:"deployment type, such as sentinel for cluster mode disabled; see simulate list clusters"`
 	Distribution string `toml:"distribution" default:"ketama" choices:"ketama, modula" about:"client-sharded: hashing scheme with which clients assign keys to servers"`
 
 	Version   string   `toml:"version" grid:"false" common:"true" default:"redis-7.2" list:"versions" about:"Redis or Valkey version to simulate"`
