@@ -41,8 +41,8 @@ var topologyMitigations = []mitigation{{
 			interval = min(interval, c.RefreshInterval)
 		}
 		mayHang := !c.CloseStaleConnections && c.Timeout == 0 && (p.hangs() || c.WhenDisconnected == client.Wait)
-		e = e.alsoIf(c.RefreshMinInterval > shortestRefreshInterval, "client.refresh_min_interval",
-			shortestRefreshInterval, "allow a reload every "+inWords(shortestRefreshInterval)).
+		e = e.alsoIf(c.RefreshMinInterval > time.Second, "client.refresh_min_interval", "1s",
+			"while errors last, allow one reload per second").
 			andIf(c.RefreshInterval != interval, "client.refresh_interval", interval).
 			alsoIf(mayHang, "client.close_stale_connections", true, "close connections to failed nodes")
 		// While a primary is down, no slot map has a node that serves its slots. A dead replica can be avoided at once.
@@ -281,7 +281,7 @@ var cacheMitigations = []mitigation{{
 func (p *problem) usesSlotMap() bool { return p.isCluster() && p.Proxy.Pods == 0 }
 
 // shortestRefreshInterval is the shortest time between periodic reloads of the slot map that any library has by
-// default, which is Redisson's. A failover takes longer, so more frequent reloads gain little.
+// default, which is Redisson's. Errors trigger reloads of their own, so more frequent ones gain little.
 const shortestRefreshInterval = 5 * time.Second
 
 // affordableRefreshInterval returns the shortest whole number of seconds between slot map reloads, from
