@@ -31,7 +31,6 @@ type Candidacy struct {
 	RetryAt sim.Time // when it schedules another election, unless it wins this one
 	Asked   bool     // whether it has asked
 	Expired bool     // whether the time for votes is over
-	Epoch   uint64   // of the election, once it has asked
 	Votes   int      // received so far
 }
 
@@ -44,7 +43,7 @@ func (fo *failover) Candidacy() (Candidacy, bool) {
 		return Candidacy{}, false
 	}
 	return Candidacy{At: fo.timeOf(e.at), RetryAt: fo.timeOf(e.at + 2*fo.authTimeout()),
-		Asked: e.requestSent, Expired: e.expired, Epoch: e.epoch, Votes: e.votes}, true
+		Asked: e.requestSent, Expired: e.expired, Votes: e.votes}, true
 }
 
 // authTimeout returns how long an election may collect votes. A failed election is retried

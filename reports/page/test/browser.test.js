@@ -846,6 +846,11 @@ test("a cluster figure shows one node's view, steps through events, and demonstr
   await page.reload();
   await waitUntilReady(page);
   assert.equal(await page.locator(".solved-before").count(), 0, "watching the solution counts as solving");
+
+  await cluster.press("Show me");
+  await cluster.follow(["0.5 Kill B", "12 Restore B"]);
+  await cluster.seek(20);
+  assert.match(await cluster.verdict(), /^Solved\./);
 });
 
 test("the reader can fix hot slots by adding a primary and moving them", async () => {

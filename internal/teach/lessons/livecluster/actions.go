@@ -14,6 +14,7 @@ import (
 	"hotslot/sim/fault"
 	"hotslot/sim/keyspace"
 	"hotslot/sim/operator"
+	"hotslot/sim/slots"
 	"hotslot/sim/wire"
 )
 
@@ -145,28 +146,35 @@ func (w *reader) Keys(op wire.Op, buf []wire.KeyRef) []wire.KeyRef {
 // nextStep returns what the tool would do next, and a function that does it. The function is nil
 // if the tool is busy or has nothing left to do, and the label then says so.
 func (r *run) nextStep() (label string, take func()) {
-	tool, now := r.Operator, r.Sched.Now()
+	tool, now, slot := r.Operator, r.Sched.Now(), r.movingSlot()
 	jobs := tool.Migrations()
-	start := func() { r.Faults.Start([]string{r.move.Name}) }
+	start := func(method operator.Method) func() {
+		return func() {
+			r.isRepairing = method == operator.Fix
+			tool.Start(now, &operator.Task{Event: r.move.Name, Method: method, Tool: r.move.Tool,
+				Nodes: []slots.Owner{r.target}, Ranges: r.move.Ranges})
+		}
+	}
 	step := func() { tool.Step(now) }
-	left := r.Nodes[r.source].DB().CountKeysInSlot(r.movingSlot())
+	left := r.Nodes[r.source].DB().CountKeysInSlot(slot)
+	unready := r.nodesWhere(func(node slots.Owner) bool {
+		return !r.isConnected(node) || r.isOwner(node) && !r.Nodes[node].Serving()
+	})
 	switch {
-	case len(jobs) == 0 && r.move.Tool.Atomic:
-		return "Migrate the slot atomically", start
-	case len(jobs) == 0:
-		return "Open the slot", start
 	case tool.IsHeld() && left > 0:
 		return "Move " + text.Plural(min(left, r.move.Tool.Batch), "key"), step
 	case tool.IsHeld():
 		return "Hand the slot over", step
-	case jobs[len(jobs)-1].Ended == sim.Never:
+	case len(jobs) > 0 && jobs[len(jobs)-1].Ended == sim.Never:
 		return "Working…", nil
-	case r.OpenSlots() > 0 && len(r.nodesWhere(r.isConnected)) == len(r.names): // redis-cli refuses otherwise.
-		return "Run --cluster fix", func() {
-			tool.Start(now, &operator.Task{Event: r.move.Name, Method: operator.Fix, Tool: r.move.Tool})
-		}
-	case jobs[len(jobs)-1].Stopped:
-		return "Stopped", nil
+	case r.OpenSlots() == 0 && r.OwnerOf(slot) != r.source:
+		return "Done", nil
+	case unready != nil: // redis-cli would refuse to start, or fail halfway.
+		return "Waiting for " + r.names[unready[0]], nil
+	case r.OpenSlots() > 0:
+		return "Run --cluster fix", start(operator.Fix)
+	case r.move.Tool.Atomic:
+		return "Migrate the slot atomically", start(operator.MoveSlots)
 	}
-	return "Done", nil
+	return "Open the slot", start(operator.MoveSlots)
 }

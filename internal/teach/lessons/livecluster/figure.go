@@ -22,10 +22,11 @@ import (
 
 // Limits of a run.
 const (
-	numShards  = 3
-	maxActions = 200
-	maxLength  = 10 * time.Minute
-	afterwards = 25 * time.Second // least time that a run continues after its last action
+	numShards      = 3
+	maxActions     = 200
+	maxActionBytes = 120
+	maxLength      = 10 * time.Minute
+	afterwards     = 25 * time.Second // least time that a run continues after its last action
 )
 
 // A Spec is what the author of a lesson says about a cluster figure. See docs/guides/teach.md.
@@ -158,6 +159,8 @@ func (f *Figure) check(req *Request) error {
 	var last time.Duration
 	for i, a := range req.Actions {
 		switch {
+		case len(a.Do)+len(a.On) > maxActionBytes: // Errors quote them, and a link can contain anything.
+			return fmt.Errorf("action %d is longer than %d bytes", i+1, maxActionBytes)
 		case a.At <= last:
 			return fmt.Errorf("action %d: at must be later than %v", i+1, last)
 		case a.At > maxLength:
@@ -180,7 +183,7 @@ func (f *Figure) checkAction(a figure.Action) error {
 		return schema.CheckChoice("node", a.On, f.names)
 	case figure.Send:
 		if !slices.Contains(f.spec.Send, a.On) {
-			return fmt.Errorf("%.60q is not among the commands in send", a.On)
+			return fmt.Errorf("%q is not among the commands in send", a.On)
 		}
 	case figure.Migrate:
 		if f.move == nil {

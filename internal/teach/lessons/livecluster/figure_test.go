@@ -98,6 +98,14 @@ func TestNotes(t *testing.T) {
 		"both faults undone":   {"1s isolate A, 1.1s kill A, 1.2s restore A", `\[no-failover] A`, "promotion", nil},
 		"repeated clicks": {"1s kill A, 1.1s kill A, 1.2s restore A, 1.3s restore A",
 			"restarts", "restarts(.|\n)*restarts", nil},
+		"return to stale timers":    {"0.7s isolate A, 3.2s restore A", "", "no-majority", []string{redis7}},
+		"return without a majority": {"1s kill A, 1.1s kill B, 9s restore B", "B answers again", "no-failover", nil},
+		"second outage":             {"1s kill A, 1.5s restore A, 2s kill A", `0\.\d.s until a ping|after [\d.]+.s\.`, "no-maj", nil},
+		"early repair": {open + ", 3s kill C, 3.1s migrate, 3.2s restore C, 3.3s migrate",
+			"left-open", `error(.|\n)*error|repair`, nil},
+		"failure before any key": {"1s migrate, 2s kill B, 2.1s migrate, 2.2s restore B, 6s migrate",
+			`before any key.*\[repair]`, "left-open|F is ready", nil},
+		"target down at first": {"1s kill C, 1.1s migrate, 1.2s restore C, 5s migrate", "B marks", "error", nil},
 		"restarted replica": {"1s kill A, 1.1s kill D, 9s restore D",
 			"D may not start an election. It has not been in sync", "epoch", []string{redis7}},
 		"lost write": {"1s isolate A, 1.2s send INCR n:1, 9s restore A",
@@ -237,6 +245,24 @@ func TestRandomActions(t *testing.T) {
 	}
 }
 
+// A primary that returns at any moment of its failover, or fails together with another node, must not confuse the notes.
+func TestEveryFailoverIsToldInFull(t *testing.T) {
+	f := mustFigure(t, redis7)
+	for at := 2 * time.Second; at < 6*time.Second; at += 200 * time.Millisecond {
+		for _, actions := range []string{
+			fmt.Sprintf("1s kill A, %v restore A", at),
+			fmt.Sprintf("1s isolate A, %v restore A", at),
+			fmt.Sprintf("%v kill E, 1.4s kill A", at/5),
+		} {
+			got := transcript(play(t, f, Request{Actions: script(actions)}))
+			isComplete := regexp.MustCompile(`(?s)suspect A\..*\[promotion].*\[recovery]`).MatchString(got)
+			if strings.Contains(got, "[promotion]") != isComplete || strings.Contains(got, "no-majority") {
+				t.Errorf("%s:\n%s", actions, got)
+			}
+		}
+	}
+}
+
 func TestMistakes(t *testing.T) {
 	task := func(until string) []Task { return []Task{{"Do it.", until}} }
 	for _, tt := range []struct {
@@ -247,6 +273,10 @@ func TestMistakes(t *testing.T) {
 		{Spec{}, "cluster.primaries=4", "needs 3 primaries"},
 		{Spec{}, "cluster.replicas=2", "0 or 1 replicas"},
 		{Spec{}, "workload.n.rate=1M/s", "at most 50 requests per second"},
+		{Spec{}, `workload.n={kind="keys", keys="n", count=1, rate="1M/s", mix={get=1}, cache={entries=9, ttl="1h"}}`,
+			"at most 50 requests per second"},
+		{Spec{Migrate: "move"}, "event.move.node=replica 0.0", "another primary"},
+		{Spec{Solution: script("1s " + strings.Repeat("x", 999))}, "", "longer than 120 bytes"},
 		{Spec{Migrate: "nothing"}, "", "needs an [event.nothing]"},
 		{Spec{Migrate: "move"}, "event.move.node=primary 1", "another primary"},
 		{Spec{Migrate: "move"}, "workload.c.count=7", "have 7 keys"},

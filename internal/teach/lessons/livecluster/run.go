@@ -27,7 +27,7 @@ type run struct {
 	*Figure
 	*Request
 	*cluster.Cluster
-	err error // the first problem that a callback has found
+	err error // from Configure
 
 	from, until, end sim.Time // the period of the clip, and the end of the run
 
@@ -38,6 +38,8 @@ type run struct {
 	keys     []wire.KeyRef // that the figure shows
 	source   slots.Owner   // of the moving slot
 	target   slots.Owner
+
+	isRepairing bool // the tool is running --cluster fix
 
 	events   []wire.Event // those of the latest wake-up
 	isolated []bool       // by node
@@ -83,7 +85,7 @@ func (r *run) attach() error {
 	r.watched = r.shards
 	if r.move != nil {
 		slot, targets := r.movingSlot(), r.Faults.NodesAt(r.move.Nodes)
-		if len(targets) != 1 || r.OwnerOf(slot) == slots.Owner(targets[0]) {
+		if len(targets) != 1 || targets[0] >= numShards || r.OwnerOf(slot) == slots.Owner(targets[0]) {
 			return fmt.Errorf("migrate: event.%s must move its slot to another primary", r.move.Name)
 		}
 		r.source, r.target, r.watched = r.OwnerOf(slot), slots.Owner(targets[0]), r.move.Ranges
@@ -111,7 +113,7 @@ func (r *run) attach() error {
 // advance simulates the run one wake-up at a time, so that notes and frames have the exact time of each change.
 func (r *run) advance() error {
 	steps := slices.DeleteFunc(slices.Clone(r.Actions), func(a figure.Action) bool { return a.Do != figure.Migrate })
-	for tick := sim.Time(0); tick <= r.end && r.err == nil; {
+	for tick := sim.Time(0); tick <= r.end; {
 		now := min(r.Sched.NextWakeup(), tick)
 		if len(steps) > 0 {
 			now = min(now, sim.Time(steps[0].At))
@@ -133,8 +135,19 @@ func (r *run) advance() error {
 		if now == tick {
 			tick = tick.Add(frameInterval)
 		}
+		if r.isTooBusy() {
+			return fmt.Errorf(`a cluster figure can show at most %d requests per second. `+
+				`Lower the rate, as in set = ["workload.NAME.rate=12/s"]`, maxRate)
+		}
 	}
-	return r.err
+	return nil
+}
+
+// isTooBusy reports whether the scenario sends more than maxRate requests per second.
+func (r *run) isTooBusy() bool {
+	const eventsPerRequest = 200 // generous, because the limit is only for requests that never reach a node
+	limit := maxRate*(1+int(time.Duration(r.Sched.Now())/time.Second)) + maxActions
+	return len(r.outcomes) > limit || r.Sched.Events() > uint64(eventsPerRequest*limit)
 }
 
 // clip returns what the page gets of a finished run.

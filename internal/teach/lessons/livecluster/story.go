@@ -58,6 +58,7 @@ var reasons = map[wire.Reason]string{
 type story struct {
 	notes        []figure.Note
 	outages      []*outage     // by node; nil unless the reader has taken a primary away
+	failedAt     []sim.Time    // by node: when it was last flagged FAIL
 	scheduledAt  []sim.Time    // by node: when it last scheduled an election
 	slotMap      []slots.Owner // the client's, as last noted; indexed like run.watched
 	keysOnTarget int           // of the moving slot, as last noted
@@ -67,12 +68,13 @@ type story struct {
 // An outage holds the stages of one primary's absence. A time is 0 until its stage is reached.
 type outage struct {
 	began, suspected, failed, promoted sim.Time
-	successor                          slots.Owner // once promoted
+	successor                          slots.Owner // from the promotion until the client has reached it, or slots.None
+	isOver                             bool        // the primary is back, in whatever role
 }
 
 func (r *run) beginStory() {
 	r.story = story{notes: []figure.Note{}, outages: make([]*outage, len(r.names)),
-		scheduledAt: make([]sim.Time, len(r.names))}
+		failedAt: make([]sim.Time, len(r.names)), scheduledAt: make([]sim.Time, len(r.names))}
 	for _, entry := range r.watched {
 		r.slotMap = append(r.slotMap, r.Client.OwnerOf(0, entry.First))
 	}
@@ -89,13 +91,6 @@ func (r *run) noteAt(at sim.Time, kind, format string, args ...any) {
 	}
 	r.notes = append(r.notes,
 		figure.Note{At: time.Duration(at), Kind: kind, Text: strings.TrimSpace(fmt.Sprintf(format, args...))})
-}
-
-// isFresh returns a function that reports whether a note has the given kind, and has only just been added.
-func (r *run) isFresh(kind string) func(figure.Note) bool {
-	return func(n figure.Note) bool {
-		return n.Kind == kind && r.Sched.Now().Sub(sim.Time(n.At)) < time.Millisecond
-	}
 }
 
 // seconds formats a duration with one decimal.
@@ -136,20 +131,24 @@ func (r *run) narrateFault(e wire.Event) {
 		node = slots.Owner(r.Faults.Targets[e.A][0])
 		r.isolated[node] = e.Kind == wire.EventPartition
 	}
+	var wasConnected bool
 	switch e.Kind {
 	case wire.EventKill:
+		wasConnected = !r.isolated[node]
 		r.note("", "%v is killed.", node)
 	case wire.EventPartition:
+		wasConnected = r.Nodes[node].Up()
 		r.note("", "%v is cut off from the other nodes, but not from clients.", node)
 	case wire.EventRestart:
 		r.note("", "%v restarts, with the data and the view of the cluster that it had.", node)
 	case wire.EventHeal:
 		r.note("", "%v is reconnected.", node)
-	default:
+	}
+	if !wasConnected || !r.isOwner(node) {
 		return
 	}
-	if !r.isConnected(node) && r.isOwner(node) && r.outages[node] == nil {
-		r.outages[node] = &outage{began: e.At}
+	if last := r.outages[node]; last == nil || last.successor == slots.None {
+		r.outages[node] = &outage{began: e.At, successor: slots.None}
 	}
 }
 
@@ -157,7 +156,7 @@ func (r *run) narrateFault(e wire.Event) {
 func (r *run) narrateReturns() {
 	for id, o := range r.outages {
 		node := slots.Owner(id)
-		if o == nil || !r.isConnected(node) {
+		if o == nil || o.isOver || !r.isConnected(node) {
 			continue
 		}
 		doubters := r.nodesWhere(func(other slots.Owner) bool {
@@ -165,14 +164,21 @@ func (r *run) narrateReturns() {
 			_, isSilent := view.SilentSince(node)
 			return r.isConnected(other) && (isSilent || view.Flags(node)&(gossip.PFAIL|gossip.FAIL) != 0)
 		})
-		switch {
-		case !r.isOwner(node):
-			r.outages[id] = nil
-		case o.promoted == 0 && doubters == nil && r.Nodes[node].Serving():
-			r.outages[id] = nil
-			r.note(spared, "%v answers again, and stays primary.", node)
+		o.isOver = !r.isOwner(node) || doubters == nil && r.Nodes[node].Serving()
+		if !o.isOver || !r.isOwner(node) || o.promoted != 0 {
+			continue
 		}
+		kind := ""
+		if o.failed == 0 && r.countOwners() == numShards { // Only its timely return has prevented a failover.
+			kind = spared
+		}
+		r.note(kind, "%v answers again, and stays primary.", node)
 	}
+}
+
+// countOwners returns the number of connected nodes that consider themselves primaries with slots.
+func (r *run) countOwners() int {
+	return len(r.nodesWhere(func(node slots.Owner) bool { return r.isConnected(node) && r.isOwner(node) }))
 }
 
 // flagging returns the connected primaries that have set one of the given flags on a node.
@@ -187,9 +193,10 @@ func (r *run) narrateDetection(e wire.Event) {
 	case wire.EventPFAIL:
 		r.narrateSuspicion(e.Node, e.About)
 	case wire.EventFAIL:
-		if e.A == 0 || slices.ContainsFunc(r.notes, r.isFresh(failed)) {
+		if e.A == 0 || e.At.Sub(r.failedAt[e.About]) < reactionTime { // Several nodes can conclude it at once.
 			return
 		}
+		r.failedAt[e.About] = e.At
 		r.labelCause(e.Node, "pfail", r.name(e.About)+": PFAIL")
 		r.note(failed, "%v hears that %d of the %d primaries suspect %v. That is a majority, so it announces FAIL.",
 			e.Node, e.A, numShards, e.About)
@@ -198,7 +205,7 @@ func (r *run) narrateDetection(e wire.Event) {
 		}
 	case wire.EventStateFail:
 		switch {
-		case !r.isOwner(e.Node) || !r.hasClient() || r.isRepairing():
+		case !r.isOwner(e.Node) || !r.hasClient() || r.isRepairing:
 		case e.Reason == wire.Minority:
 			r.note("", "%v cannot reach a majority, so it rejects commands with CLUSTERDOWN.", e.Node)
 		default:
@@ -212,6 +219,8 @@ func (r *run) narrateSuspicion(node, suspect slots.Owner) {
 	view := r.Nodes[node].GossipState()
 	switch reports := len(r.flagging(suspect, gossip.PFAIL|gossip.FAIL)); {
 	case !r.isConnected(node): // It suspects everybody.
+		return
+	case r.isConnected(suspect) && !r.isOwner(suspect): // It has just been reconnected, and still does.
 		return
 	case !r.isOwner(node):
 		if view.PrimaryOf(node) == suspect {
@@ -230,7 +239,7 @@ func (r *run) narrateSuspicion(node, suspect slots.Owner) {
 	reachable := r.nodesWhere(func(other slots.Owner) bool {
 		return view.Slots(other) > 0 && view.Flags(other)&(gossip.PFAIL|gossip.FAIL) == 0
 	})
-	if view.Slots(suspect) > 0 && len(reachable) < view.Quorum() {
+	if view.Slots(suspect) > 0 && max(len(reachable), r.countOwners()) < view.Quorum() {
 		r.note(noMajority, "%v is the only primary left. Alone, it can neither declare FAIL nor elect a replica.", node)
 	}
 }
@@ -250,7 +259,11 @@ func (r *run) narrateElection(e wire.Event) {
 	case wire.EventVoteGranted:
 		r.note("", "%v votes for %v.", e.Node, e.About)
 	case wire.EventVoteRefused:
-		if r.isOwner(e.Node) {
+		switch {
+		case !r.isOwner(e.Node):
+		case r.Nodes[e.About].PrimaryOf() == e.Node:
+			r.note("", "%v is back, and refuses to vote for its own replacement.", e.Node)
+		default:
 			r.note("", "%v refuses to vote for %v. %v", e.Node, e.About, reasons[e.Reason])
 		}
 	case wire.EventElectionExpired:
@@ -277,38 +290,44 @@ func (r *run) narrateElection(e wire.Event) {
 // narrateRecovery adds up an outage when the client first gets a reply from the node that has taken over.
 func (r *run) narrateRecovery(at sim.Time, node slots.Owner) {
 	for id, o := range r.outages {
-		if o == nil || o.promoted == 0 || o.successor != node || o.suspected == 0 || o.failed == 0 {
-			continue
+		if o != nil && o.successor == node {
+			r.noteAt(at, recovered, "The client reaches %v after %v", node, r.describeWaits(slots.Owner(id), at))
+			o.successor = slots.None
 		}
-		// Rounding the moments, and not the waits, makes the waits add up.
-		wait := func(from, to sim.Time) string {
-			const precision = 100 * time.Millisecond
-			return seconds(max(0, to.Sub(o.began).Round(precision)-from.Sub(o.began).Round(precision)))
-		}
-		pinged := o.suspected.Add(-r.NodeTimeout)
-		r.noteAt(at, recovered, "The client reaches %v after %v in all: %v until a ping to %v went unanswered, "+
-			"%v of node timeout, %v to agree on FAIL, %v for the election, and %v for the client.",
-			node, wait(o.began, at), wait(o.began, pinged), slots.Owner(id), wait(pinged, o.suspected),
-			wait(o.suspected, o.failed), wait(o.failed, o.promoted), wait(o.promoted, at))
-		o.successor = slots.None
 	}
 }
 
-// isRepairing reports whether the tool is running --cluster fix, whose intermediate states last too briefly to matter.
-func (r *run) isRepairing() bool {
-	jobs := r.Operator.Migrations()
-	return len(jobs) > 1 && jobs[len(jobs)-1].Ended == sim.Never
+// describeWaits says what the time from the start of a primary's outage to the given end consists of.
+func (r *run) describeWaits(primary slots.Owner, end sim.Time) string {
+	o := r.outages[primary]
+	// Rounding the moments, and not the waits, makes the waits add up.
+	wait := func(from, to sim.Time) string {
+		const precision = 100 * time.Millisecond
+		return seconds(to.Sub(o.began).Round(precision) - from.Sub(o.began).Round(precision))
+	}
+	pinged := o.suspected.Add(-r.NodeTimeout)
+	if !slices.IsSorted([]sim.Time{o.began, pinged, o.suspected, o.failed, o.promoted, end}) {
+		return wait(o.began, end) + "." // Some timers were still running from an earlier fault.
+	}
+	return fmt.Sprintf("%v in all: %v until a ping to %v went unanswered, %v of node timeout, "+
+		"%v to agree on FAIL, %v for the election, and %v for the client.",
+		wait(o.began, end), wait(o.began, pinged), r.name(primary), wait(pinged, o.suspected),
+		wait(o.suspected, o.failed), wait(o.failed, o.promoted), wait(o.promoted, end))
 }
 
 func (r *run) narrateMigration(e wire.Event) {
-	if r.isRepairing() {
-		return
+	if r.isRepairing && e.Kind != wire.EventMigrationDone && e.Kind != wire.EventMigrationFailed {
+		return // The intermediate states of a repair last too briefly to matter.
+	}
+	if e.Node != slots.None && !r.Nodes[e.Node].GossipState().IsPrimary() {
+		return // In some versions, replicas repeat what their primaries do.
 	}
 	switch e.Kind {
 	case wire.EventMigrationDone:
-		if len(r.Operator.Migrations()) > 1 {
+		if r.isRepairing {
 			r.note(repaired, "The tool has closed the slot, and given it to %v.", r.OwnerOf(r.movingSlot()))
 		}
+		r.isRepairing = false
 	case wire.EventSlotImporting:
 		r.note("", "%v is ready to import slot %d from %v.", e.Node, e.A, e.About)
 	case wire.EventSlotMigrating:
@@ -331,11 +350,15 @@ func (r *run) narrateMigration(e wire.Event) {
 	case wire.EventAtomicFailed:
 		r.note("", "The copy fails, and %v keeps the slot with all its keys.", e.Node)
 	case wire.EventMigrationFailed:
-		if r.OpenSlots() > 0 {
-			r.note(leftOpen, "The tool stops with an error, and leaves the slot open.")
-		} else {
+		switch {
+		case r.OpenSlots() == 0:
 			r.note("", "The tool stops with an error.")
+		case r.keysOnTarget == 0:
+			r.note("", "The tool stops with an error before any key has moved, and leaves the slot open.")
+		default:
+			r.note(leftOpen, "The tool stops with an error, and leaves the slot open.")
 		}
+		r.isRepairing = false
 	}
 }
 
@@ -344,7 +367,9 @@ func (r *run) narrateKeys() {
 	count := r.Nodes[r.target].DB().CountKeysInSlot(r.movingSlot())
 	if count > r.keysOnTarget && !r.move.Tool.Atomic {
 		// The keys of a batch arrive one by one.
-		r.notes = slices.DeleteFunc(r.notes, r.isFresh(keysMoved))
+		r.notes = slices.DeleteFunc(r.notes, func(n figure.Note) bool {
+			return n.Kind == keysMoved && r.Sched.Now().Sub(sim.Time(n.At)) < time.Millisecond
+		})
 		r.note(keysMoved, "%v now has %d of the slot's %d keys.", r.target, count, len(r.Index.KeysIn(r.movingSlot())))
 	}
 	r.keysOnTarget = count
@@ -365,7 +390,7 @@ func (r *run) narrateReply(at sim.Time, m *wire.Message) {
 	case m.Command.Writes() && !r.reachesReplica(node):
 		r.noteAt(at, unreplicated, "%v acknowledges %v, although no replica can receive it.", node, command)
 	case m.Flags&wire.FlagNil != 0 && !m.Command.Writes():
-		r.noteAt(at, answered, "%v replies nil to %v, because it does not have the data.", node, command)
+		r.noteAt(at, "", "%v replies nil to %v, because it does not have the data.", node, command)
 	case m.Hops > 0:
 		r.noteAt(at, "", "%v answers %v, on the second try.", node, command)
 	case r.Nodes[node].IsExporting():

@@ -49,10 +49,6 @@ func (r *run) watchTraffic() {
 
 func (r *run) addOutcome(at sim.Time, id wire.OpID, status wire.Status) {
 	r.outcomes = append(r.outcomes, outcome{at, status, id.Workload() == readerWorkload})
-	if limit := maxRate*(1+int(time.Duration(at)/time.Second)) + maxActions; len(r.outcomes) > limit {
-		r.err = fmt.Errorf(`a cluster figure can show at most %d requests per second. `+
-			`Lower the rate, as in set = ["workload.NAME.rate=12/s"]`, maxRate)
-	}
 }
 
 // onMessage records a message that has left its sender, if the figure shows such messages.

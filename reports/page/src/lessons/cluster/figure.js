@@ -31,7 +31,7 @@ export class ClusterFigure {
   #run;
   #picture;
   #onSolved;
-  #isDemo = false; // The actions are not the reader's own.
+  #demo = []; // The latest actions that were not the reader's own.
   #isPlaying = false;
   #isVisible = false;
   #hasStarted = false;
@@ -94,9 +94,8 @@ export class ClusterFigure {
     );
     this.#link.hash = element.closest("section").querySelector("h2 a")?.hash ?? id.replace(/-\d+$/, "");
 
-    const linked = linkedActions(id);
-    this.#isDemo = Boolean(linked);
-    if (linked) this.#run.change({ actions: linked });
+    this.#demo = linkedActions(id) ?? [];
+    if (this.#demo.length > 0) this.#run.change({ actions: this.#demo });
     new IntersectionObserver((entries) => this.#onScroll(entries.at(-1)), { threshold: [0, 0.6] }).observe(
       element,
     );
@@ -156,9 +155,9 @@ export class ClusterFigure {
   }
 
   #restart(actions) {
-    this.#isDemo = actions.length > 0;
+    this.#demo = actions;
     this.#change({ actions, time: 0, observer: "" });
-    this.#setPlaying(this.#isDemo || !reducedMotion.matches);
+    this.#setPlaying(actions.length > 0 || !reducedMotion.matches);
   }
 
   #seek(time) {
@@ -277,10 +276,8 @@ export class ClusterFigure {
       task.ariaCurrent = i === done ? "step" : null;
     }
     if (isSolved === this.#solved.hasChildNodes()) return;
-    setChildren(
-      this.#solved,
-      isSolved && [el("b", {}, this.#isDemo ? "Done. " : "Solved. "), this.#data.solved],
-    );
-    if (isSolved && !this.#isDemo) this.#onSolved();
+    const isDemo = this.#demo.includes(this.#run.actions.at(-1));
+    setChildren(this.#solved, isSolved && [el("b", {}, isDemo ? "Done. " : "Solved. "), this.#data.solved]);
+    if (isSolved && !isDemo) this.#onSolved();
   }
 }
