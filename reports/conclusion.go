@@ -51,6 +51,9 @@ func describeOutcome(s *result.Strategy) string {
 		return verdict + ": it does not recover within the run"
 	case s.Errors.MostlyFails():
 		return verdict + ": " + text.Percent(s.Errors.Rate) + " of operations fail" + topErrorClause(s)
+	case t.Caps(metric.Overloaded) && s.Errors.Kinds[result.Unanswered] > 0 && !s.IsSaturated():
+		share := s.Errors.Rate * s.Errors.Kinds[result.Unanswered] / s.Errors.Count()
+		return verdict + ": " + text.Percent(share) + " of operations still hang when the run ends"
 	case t.Caps(metric.Overloaded):
 		return verdict + ": it cannot keep up with the load"
 	default:
