@@ -139,7 +139,7 @@ func TestNoLiteralMeasurements(t *testing.T) {
 // TestTermsAreDefinedFirst checks that the built-in lessons introduce each term, in bold,
 // before any other text or figure uses it.
 func TestTermsAreDefinedFirst(t *testing.T) {
-	notShown := regexp.MustCompile(`(?m)^(#|(strategy|set|setting|nodes|series|reply|grep) +=).*$`)
+	notShown := regexp.MustCompile(`(?m)^(#|(strategy|set|setting|nodes|series|until|too_late|grep) +=).*$`)
 	var course string
 	names, _ := fs.Glob(Builtin(), "*.md")
 	for _, name := range names {
@@ -300,6 +300,7 @@ func TestErrors(t *testing.T) {
 		{block("figure", "type = 'cluster'\nfor = '1s'"), `unknown key "for"`},
 		{block("figure", "type = 'cluster'\nmigrate = 'a'"), "1-a.md:3: migrate: the scenario needs"},
 		{block("figure", "type = 'load'\nhide = ['queue']"), "unknown part to hide"},
+		{block("terminal", "command = 'info'\ngrep = 'nothing'"), `no line of the output matches "nothing"`},
 		{block("terminal", "command = 'flushall'"), "unknown command"},
 		{block("quiz", "question = 'a'\nchoice = [{text = 'b', feedback = 'c'}]"), "correct = true"},
 	} {

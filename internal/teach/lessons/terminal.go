@@ -55,12 +55,14 @@ func (b *builder) terminal(spec *terminalSpec) (*page.Terminal, error) {
 	}
 
 	terminal := &page.Terminal{Label: spec.Label}
+	matches := 0
 	for _, d := range r.Dumps {
 		if strings.HasPrefix(d.Text, "ERR") {
 			return nil, errors.New(d.Node + " replied: " + strings.TrimSpace(d.Text))
 		}
 		lines := strings.Split(strings.Trim(strings.ReplaceAll(d.Text, "\r", ""), "\n"), "\n")
 		lines = slices.DeleteFunc(lines, func(line string) bool { return !grep.MatchString(line) })
+		matches += len(lines)
 		if spec.Head > 0 {
 			lines = lines[:min(spec.Head, len(lines))]
 		}
@@ -69,6 +71,9 @@ func (b *builder) terminal(spec *terminalSpec) (*page.Terminal, error) {
 			Command: spec.commandLine(),
 			Output:  strings.Join(lines, "\n"),
 		})
+	}
+	if matches == 0 && spec.Grep != "" {
+		return nil, fmt.Errorf("grep: no line of the output matches %q. Change it, or the time in at", spec.Grep)
 	}
 	return terminal, nil
 }

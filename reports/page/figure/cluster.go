@@ -40,14 +40,29 @@ type Clip struct {
 	End      time.Duration   `json:"end"`      // of the run
 	Notes    []Note          `json:"notes"`    // in chronological order
 	Done     []time.Duration `json:"done"`     // when each task was done, for those that were
+	Hints    []Hint          `json:"hints"`    // in chronological order
 	Outcomes []Outcomes      `json:"outcomes"` // for equal periods from 0 to End
 }
 
 // A Note says what has just happened.
 type Note struct {
-	At   time.Duration `json:"at"`
-	Kind string        `json:"kind"` // what tasks call it; may be empty
-	Text string        `json:"text"`
+	At    time.Duration `json:"at"`
+	Kind  string        `json:"kind"` // what tasks call it; may be empty
+	Text  string        `json:"text"`
+	Parts []Part        `json:"parts,omitempty"` // of the period that the text is about
+}
+
+// A Part is one of the waits that a longer period consists of.
+type Part struct {
+	Text   string        `json:"text"`
+	Length time.Duration `json:"length"`
+}
+
+// A Hint tells a reader who has missed the moment for a task what to do. It lasts until the reader acts again.
+type Hint struct {
+	From  time.Duration `json:"from"`
+	Until time.Duration `json:"until"`
+	Text  string        `json:"text"`
 }
 
 // Outcomes counts the requests that ended in one period.

@@ -736,7 +736,11 @@ test("every task of the cluster figures can be solved, and a native engine shows
       const cluster = new ClusterDriver(page, lesson, i);
       await cluster.follow(steps.slice(0, -1));
       await cluster.seek(29);
-      assert.equal(await cluster.verdict(), "", `${lesson} ${i} is solved before its last step`);
+      assert.doesNotMatch(
+        await cluster.verdict(),
+        /^Solved/,
+        `${lesson} ${i} is solved before its last step`,
+      );
       await cluster.follow(steps.slice(-1));
       await cluster.seek(29);
       assert.match(await cluster.verdict(), /^Solved\./, `${lesson} ${i}`);
@@ -814,7 +818,7 @@ test("the clock of a cluster figure runs by itself, and slows down for a redirec
     }
     return seen;
   });
-  assert.deepEqual(labels, ["GET {cart}:0", "MOVED A", "GET {cart}:0", "OK"]);
+  assert.deepEqual(labels, ["GET {cart}:0", "MOVED A", "GET {cart}:0", "value"]);
   t.diagnostic(`an action shows after ${delayMs.toFixed(0)} ms`);
 });
 
@@ -837,8 +841,18 @@ test("a cluster figure shows one node's view, steps through events, and demonstr
   const nodeD = cluster.figure.getByRole("group", { name: "Node D" });
   assert.match(await nodeD.textContent(), /D primary.*epoch 7/);
   await cluster.press("A primary");
-  assert.match(await nodeD.textContent(), /D replica.*D: PFAIL/);
+  assert.match(await nodeD.textContent(), /D replica.*PFAIL, says A/);
   assert.match(await cluster.figure.locator("pre").textContent(), /\nD \S+ slave,fail\? A /);
+
+  await cluster.press("Leave A's view");
+  assert.match(await nodeD.textContent(), /D primary/);
+
+  const prevent = new ClusterDriver(page, "failover", 2);
+  await prevent.follow(["1 Isolate A"]);
+  await prevent.seek(15);
+  assert.match(await prevent.verdict(), /^Too late\./);
+  await prevent.seek(2);
+  assert.equal(await prevent.verdict(), "");
 
   await cluster.press("Show me");
   await cluster.seek(20);

@@ -7,6 +7,7 @@
 package livecluster
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"slices"
@@ -40,7 +41,23 @@ type Spec struct {
 }
 
 // A Task is done at the first note of the kind Until that follows the previous task.
-type Task struct{ Text, Until string }
+// If a note of the kind TooLate comes first, the reader gets the Hint.
+type Task struct {
+	Text, Until string
+	TooLate     string `toml:"too_late"`
+	Hint        string
+}
+
+func (t *Task) check() error {
+	switch {
+	case t.Text == "":
+		return errors.New("each [[task]] needs a text")
+	case (t.TooLate == "") != (t.Hint == ""):
+		return fmt.Errorf("task %q: too_late and hint go together", t.Text)
+	}
+	return cmp.Or(schema.CheckChoice("until", t.Until, milestones),
+		schema.CheckChoice("too_late", cmp.Or(t.TooLate, t.Until), milestones))
+}
 
 // Settings returns the changes that a scenario needs before it is passed to [New].
 func Settings() patch.Patch {
@@ -86,11 +103,8 @@ func New(s *scenario.Scenario, spec *Spec) (*Figure, error) {
 		f.move = &settings.Events[i]
 	}
 	for _, task := range spec.Task {
-		if err := schema.CheckChoice("until", task.Until, milestones); err != nil {
+		if err := task.check(); err != nil {
 			return nil, err
-		}
-		if task.Text == "" {
-			return nil, errors.New("each [[task]] needs a text")
 		}
 	}
 	return f, nil

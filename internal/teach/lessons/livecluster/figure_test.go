@@ -73,6 +73,9 @@ func transcript(clip *figure.Clip) string {
 	var b strings.Builder
 	for _, n := range clip.Notes {
 		fmt.Fprintf(&b, "%.3f [%s] %s\n", n.At.Seconds(), n.Kind, n.Text)
+		for _, part := range n.Parts {
+			fmt.Fprintln(&b, "-", part.Text)
+		}
 	}
 	return b.String()
 }
@@ -87,7 +90,7 @@ func TestNotes(t *testing.T) {
 		"failover": {"1s kill C",
 			`\[pfail].*\[fail].*F wins with 2 votes.*\[recovery] The client reaches F`, "no-maj", nil},
 		"replica": {"1s kill E", `\[fail]`, "election|promotion", nil},
-		"shard":   {"1s kill A, 1.1s kill D", `\[fail].*CLUSTERDOWN`, "election", nil},
+		"shard":   {"1s kill A, 1.1s kill D", `\[fail].*A has no working replica`, "election", nil},
 		"one at a time": {"1s kill A, 10s kill B",
 			"D wins.*D votes for E.*E wins", "no-majority", nil},
 		"no majority for FAIL": {"1s kill A, 1.1s isolate B", `\[no-majority] C`, `\[fail]|epoch`, nil},
@@ -100,7 +103,7 @@ func TestNotes(t *testing.T) {
 			"restarts", "restarts(.|\n)*restarts", nil},
 		"return to stale timers":    {"0.7s isolate A, 3.2s restore A", "", "no-majority", []string{redis7}},
 		"return without a majority": {"1s kill A, 1.1s kill B, 9s restore B", "B answers again", "no-failover", nil},
-		"second outage":             {"1s kill A, 1.5s restore A, 2s kill A", `0\.\d.s until a ping|after [\d.]+.s\.`, "no-maj", nil},
+		"second outage":             {"1s kill A, 1.5s restore A, 2s kill A", `went away.\n(- 0\.\d.s to next|[^-]|$)`, "no-maj", nil},
 		"early repair": {open + ", 3s kill C, 3.1s migrate, 3.2s restore C, 3.3s migrate",
 			"left-open", `error(.|\n)*error|repair`, nil},
 		"failure before any key": {"1s migrate, 2s kill B, 2.1s migrate, 2.2s restore B, 6s migrate",
@@ -174,7 +177,7 @@ func frameAt(clip *figure.Clip, at time.Duration) (frame figure.Frame) {
 func TestTimerEndsInPFAIL(t *testing.T) {
 	clip := play(t, mustFigure(t, redis7), Request{Actions: script("1s isolate A"), From: time.Second})
 	badges := frameAt(clip, 2900*time.Millisecond).Nodes[2].Badges
-	if len(badges) != 1 || badges[0].Text != "A silent" || badges[0].Until-badges[0].From != 2*time.Second {
+	if len(badges) != 1 || badges[0].Text != "A: silent" || badges[0].Until-badges[0].From != 2*time.Second {
 		t.Fatalf("C has the badges %v, want a timer of 2 s for A", badges)
 	}
 	const cron = 110 * time.Millisecond
@@ -255,7 +258,7 @@ func TestEveryFailoverIsToldInFull(t *testing.T) {
 			fmt.Sprintf("%v kill E, 1.4s kill A", at/5),
 		} {
 			got := transcript(play(t, f, Request{Actions: script(actions)}))
-			isComplete := regexp.MustCompile(`(?s)suspect A\..*\[promotion].*\[recovery]`).MatchString(got)
+			isComplete := regexp.MustCompile(`(?s)suspect A,.*\[promotion].*\[recovery]`).MatchString(got)
 			if strings.Contains(got, "[promotion]") != isComplete || strings.Contains(got, "no-majority") {
 				t.Errorf("%s:\n%s", actions, got)
 			}
@@ -263,8 +266,47 @@ func TestEveryFailoverIsToldInFull(t *testing.T) {
 	}
 }
 
+func TestWaitsAddUp(t *testing.T) {
+	notes := play(t, mustFigure(t, redis7), Request{Actions: script("1s kill A")}).Notes
+	note := notes[slices.IndexFunc(notes, func(n figure.Note) bool { return n.Kind == "recovery" })]
+	var sum time.Duration
+	for _, part := range note.Parts {
+		sum += part.Length
+	}
+	if len(note.Parts) != 5 || note.Parts[1].Length != 2*time.Second || (sum-note.At+time.Second).Abs() > 50e6 {
+		t.Errorf("the waits are %v, for a recovery at %v", note.Parts, note.At)
+	}
+}
+
+func TestRepliesShowValues(t *testing.T) {
+	var labels []string
+	actions := script("1s send INCR n:1, 2s send INCR n:1, 3s send GET {c}:1")
+	for _, m := range play(t, mustFigure(t), Request{Actions: actions}).Messages {
+		if m.Kind == "reply" && m.Label != "" {
+			labels = append(labels, m.Label)
+		}
+	}
+	if want := []string{"1", "2", "value"}; !slices.Equal(labels, want) {
+		t.Errorf("the replies are %q, want %q", labels, want)
+	}
+}
+
+func TestHintLastsUntilTheNextAction(t *testing.T) {
+	f, err := newFigure(Spec{Faults: true, Task: []Task{{"Prevent it.", "no-failover", "promotion", "Be quicker."}}})
+	if err != nil {
+		t.Fatal(err)
+	}
+	late := play(t, f, Request{Actions: script("1s kill A, 9s restore A")})
+	if len(late.Hints) != 1 || late.Hints[0].From < 3*time.Second || late.Hints[0].Until != 9*time.Second {
+		t.Errorf("hints = %v, want one from the promotion until 9 s", late.Hints)
+	}
+	if done := play(t, f, Request{Actions: script("1s isolate A, 1.1s restore A, 5s kill B")}); len(done.Hints) > 0 {
+		t.Errorf("hints = %v after the task is done", done.Hints)
+	}
+}
+
 func TestMistakes(t *testing.T) {
-	task := func(until string) []Task { return []Task{{"Do it.", until}} }
+	task := func(until string) []Task { return []Task{{Text: "Do it.", Until: until}} }
 	for _, tt := range []struct {
 		spec Spec
 		set  string

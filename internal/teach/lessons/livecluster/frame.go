@@ -60,7 +60,10 @@ func (r *run) describeNode(node, observer slots.Owner) figure.Node {
 	n, view := r.Nodes[node], r.Nodes[observer].GossipState()
 	d := figure.Node{Name: r.names[node], Down: !n.Up(), Isolated: r.isolated[node], Role: "replica"}
 	if primary := view.PrimaryOf(node); primary == node {
-		d.Role, d.Detail = "primary", fmt.Sprint("epoch ", view.ConfigEpochOf(node))
+		d.Role = "primary"
+		if r.hasReplicas() { // Epochs are explained together with elections.
+			d.Detail = fmt.Sprint("epoch ", view.ConfigEpochOf(node))
+		}
 		d.Rejects = observer == node && n.Up() && !view.OK() && r.hasClient()
 	} else if primary != slots.None {
 		d.Detail, d.Follows = "copies "+r.names[primary], r.names[primary]
@@ -70,44 +73,53 @@ func (r *run) describeNode(node, observer slots.Owner) figure.Node {
 	switch {
 	case !r.Nodes[observer].Up():
 	case observer == node:
-		d.Badges = slices.Concat(r.electionBadges(node), r.slotBadges(node, view),
-			r.suspicionBadges(view, r.nodesWhere(func(other slots.Owner) bool { return other != node })))
+		d.Badges = slices.Concat(r.electionBadges(node), r.slotBadges(node, view), r.suspicionBadges(node))
 	default:
-		d.Badges = slices.Concat(r.slotBadges(node, view), r.suspicionBadges(view, []slots.Owner{node}))
+		d.Badges = r.slotBadges(node, view)
+		if badge, ok := r.suspicion(view, node); ok {
+			badge.Text += ", says " + r.names[observer]
+			d.Badges = append(d.Badges, badge)
+		}
 	}
 	return d
 }
 
-// suspicionBadges says which of the given nodes are flagged FAIL or PFAIL in a view, and which are silent.
-func (r *run) suspicionBadges(view *gossip.State, nodes []slots.Owner) (badges []figure.Badge) {
-	var failed, suspected, silent []string
-	earliest := sim.Never
-	for _, node := range nodes {
-		switch since, isSilent := view.SilentSince(node); {
-		case view.Flags(node)&gossip.FAIL != 0:
-			failed = append(failed, r.names[node])
-		case view.Flags(node)&gossip.PFAIL != 0:
-			suspected = append(suspected, r.names[node])
-		case isSilent && r.Sched.Now().Sub(since) > usualSilence:
-			silent = append(silent, r.names[node])
-			earliest = min(earliest, since)
+// suspicion returns what is wrong with a node in a view, and reports false if nothing is.
+func (r *run) suspicion(view *gossip.State, node slots.Owner) (figure.Badge, bool) {
+	switch since, isSilent := view.SilentSince(node); {
+	case view.Flags(node)&gossip.FAIL != 0:
+		return figure.Badge{Kind: "fail", Text: "FAIL"}, true
+	case view.Flags(node)&gossip.PFAIL != 0:
+		return figure.Badge{Kind: "pfail", Text: "PFAIL"}, true
+	case isSilent && r.Sched.Now().Sub(since) > usualSilence:
+		from := time.Duration(since)
+		return figure.Badge{Kind: "silent", Text: "silent", From: from, Until: from + r.NodeTimeout}, true
+	}
+	return figure.Badge{}, false
+}
+
+// suspicionBadges returns a node's suspicions, with one badge for each kind. Of several timers, it shows the oldest.
+func (r *run) suspicionBadges(node slots.Owner) (badges []figure.Badge) {
+	for _, kind := range []string{"fail", "pfail", "silent"} {
+		var names []string
+		var oldest figure.Badge
+		for other := range slots.Owner(len(r.names)) {
+			badge, _ := r.suspicion(r.Nodes[node].GossipState(), other)
+			if other == node || badge.Kind != kind {
+				continue
+			}
+			if names == nil || badge.From < oldest.From {
+				oldest = badge
+			}
+			names = append(names, r.names[other])
 		}
-	}
-	list := func(names []string) string {
-		if len(names) > 2 && len(names) == len(nodes) {
-			return "all"
+		if r.hasReplicas() && len(names) == len(r.names)-1 {
+			names = []string{"all"}
 		}
-		return strings.Join(names, " ")
-	}
-	if failed != nil {
-		badges = append(badges, figure.Badge{Kind: "fail", Text: list(failed) + ": FAIL"})
-	}
-	if suspected != nil {
-		badges = append(badges, figure.Badge{Kind: "pfail", Text: list(suspected) + ": PFAIL"})
-	}
-	if silent != nil {
-		badges = append(badges, figure.Badge{Kind: "silent", Text: list(silent) + " silent",
-			From: time.Duration(earliest), Until: time.Duration(earliest) + r.NodeTimeout})
+		if names != nil {
+			oldest.Text = strings.Join(names, ", ") + ": " + oldest.Text
+			badges = append(badges, oldest)
+		}
 	}
 	return badges
 }

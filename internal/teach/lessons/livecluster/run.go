@@ -153,7 +153,7 @@ func (r *run) isTooBusy() bool {
 // clip returns what the page gets of a finished run.
 func (r *run) clip() *figure.Clip {
 	c := &figure.Clip{Until: time.Duration(r.until), Frames: r.frames, Messages: []figure.Message{},
-		End: time.Duration(r.end), Notes: r.notes, Done: []time.Duration{},
+		End: time.Duration(r.end), Notes: r.notes, Done: []time.Duration{}, Hints: []figure.Hint{},
 		Outcomes: make([]figure.Outcomes, time.Duration(r.end)/outcomePeriod)}
 	for _, m := range r.messages {
 		if time.Duration(r.from)-time.Second <= m.Sent && m.Sent <= c.Until {
@@ -161,11 +161,7 @@ func (r *run) clip() *figure.Clip {
 		}
 	}
 	slices.SortStableFunc(c.Notes, func(a, b figure.Note) int { return cmp.Compare(a.At, b.At) })
-	for _, note := range c.Notes {
-		if next := len(c.Done); next < len(r.spec.Task) && note.Kind == r.spec.Task[next].Until {
-			c.Done = append(c.Done, note.At)
-		}
-	}
+	r.checkTasks(c)
 	for _, o := range r.outcomes {
 		switch i := int(time.Duration(o.at) / outcomePeriod); {
 		case i >= len(c.Outcomes):
@@ -178,6 +174,29 @@ func (r *run) clip() *figure.Clip {
 	return c
 }
 
+// checkTasks adds to c when each task was done, and the hints that the reader needed on the way.
+func (r *run) checkTasks(c *figure.Clip) {
+	for _, note := range c.Notes {
+		if len(c.Done) == len(r.spec.Task) {
+			return
+		}
+		switch task := r.spec.Task[len(c.Done)]; note.Kind {
+		case "":
+		case task.Until:
+			c.Done = append(c.Done, note.At)
+			for i := range c.Hints {
+				c.Hints[i].Until = min(c.Hints[i].Until, note.At)
+			}
+		case task.TooLate:
+			hint := figure.Hint{From: note.At, Until: c.End + 1, Text: task.Hint}
+			if i := slices.IndexFunc(r.Actions, func(a figure.Action) bool { return a.At > note.At }); i >= 0 {
+				hint.Until = r.Actions[i].At
+			}
+			c.Hints = append(c.Hints, hint)
+		}
+	}
+}
+
 // name returns the name of a node, or "" for slots.None.
 func (r *run) name(node slots.Owner) string {
 	if node == slots.None {
@@ -185,6 +204,8 @@ func (r *run) name(node slots.Owner) string {
 	}
 	return r.names[node]
 }
+
+func (r *run) hasReplicas() bool { return len(r.names) > numShards }
 
 // isConnected reports whether a node is neither down nor isolated.
 func (r *run) isConnected(node slots.Owner) bool { return r.Nodes[node].Up() && !r.isolated[node] }

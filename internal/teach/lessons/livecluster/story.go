@@ -26,8 +26,10 @@ const (
 	noMajority   = "no-majority"        // a connected primary sees no majority
 	unreplicated = "unreplicated-write" // a primary acknowledges the reader's write while no replica can receive it
 	writeLost    = "lost-write"
-	keysMoved    = "keys-moved"
-	asked        = "ASK" // this and the next two are replies to the reader
+	rejected     = "CLUSTERDOWN" // one of the reader's commands fails with this error
+	allMoved     = "all-keys-moved"
+	keysMoved    = "keys-moved" // but not all of them
+	asked        = "ASK"        // this and the next two are replies to the reader
 	moved        = "MOVED"
 	tryAgain     = "TRYAGAIN"
 	answered     = "reply"             // the reader gets an answer without a redirect
@@ -39,7 +41,7 @@ const (
 
 // milestones lists those kinds.
 var milestones = []string{suspected, failed, promoted, demoted, recovered, spared, noMajority, unreplicated, writeLost,
-	keysMoved, asked, moved, tryAgain, answered, whileCopied, leftOpen, repaired, handedOver}
+	rejected, keysMoved, allMoved, asked, moved, tryAgain, answered, whileCopied, leftOpen, repaired, handedOver}
 
 // reasons explains why a replica starts no election, or a primary refuses its vote.
 var reasons = map[wire.Reason]string{
@@ -140,7 +142,7 @@ func (r *run) narrateFault(e wire.Event) {
 		wasConnected = r.Nodes[node].Up()
 		r.note("", "%v is cut off from the other nodes, but not from clients.", node)
 	case wire.EventRestart:
-		r.note("", "%v restarts, with the data and the view of the cluster that it had.", node)
+		r.note("", "%v restarts, and loads its data from disk. Its timers start over.", node)
 	case wire.EventHeal:
 		r.note("", "%v is reconnected.", node)
 	}
@@ -198,8 +200,14 @@ func (r *run) narrateDetection(e wire.Event) {
 		}
 		r.failedAt[e.About] = e.At
 		r.labelCause(e.Node, "pfail", r.name(e.About)+": PFAIL")
-		r.note(failed, "%v hears that %d of the %d primaries suspect %v. That is a majority, so it announces FAIL.",
+		r.note(failed, "Heartbeats tell %v that %d of the %d primaries suspect %v, so PFAIL becomes FAIL.",
 			e.Node, e.A, numShards, e.About)
+		replicas := r.nodesWhere(func(node slots.Owner) bool {
+			return node != e.About && r.isConnected(node) && r.Nodes[node].PrimaryOf() == e.About
+		})
+		if replicas == nil && r.hasReplicas() && r.Nodes[e.Node].GossipState().Slots(e.About) > 0 {
+			r.note("", "%v has no working replica, so nobody can take over.", e.About)
+		}
 		if o := r.outages[e.About]; o != nil && o.failed == 0 {
 			o.failed = e.At
 		}
@@ -224,7 +232,7 @@ func (r *run) narrateSuspicion(node, suspect slots.Owner) {
 		return
 	case !r.isOwner(node):
 		if view.PrimaryOf(node) == suspect {
-			r.note("", "%v flags %v PFAIL, but the opinion of a replica does not count.", node, suspect)
+			r.note("", "%v flags %v PFAIL, but only primaries count toward a majority.", node, suspect)
 		}
 		return
 	case reports == 1:
@@ -291,31 +299,41 @@ func (r *run) narrateElection(e wire.Event) {
 func (r *run) narrateRecovery(at sim.Time, node slots.Owner) {
 	for id, o := range r.outages {
 		if o != nil && o.successor == node {
-			r.noteAt(at, recovered, "The client reaches %v after %v", node, r.describeWaits(slots.Owner(id), at))
+			total, parts := r.describeWaits(o, at)
+			r.noteAt(
+				at,
+				recovered,
+				"The client reaches %v, %v after %v went away.",
+				node,
+				seconds(total),
+				slots.Owner(id),
+			)
+			r.notes[len(r.notes)-1].Parts = parts
 			o.successor = slots.None
 		}
 	}
 }
 
-// describeWaits says what the time from the start of a primary's outage to the given end consists of.
-func (r *run) describeWaits(primary slots.Owner, end sim.Time) string {
-	o := r.outages[primary]
+// describeWaits returns the time from the start of an outage to the given end, and the waits that it consists of.
+// There are none if timers were still running from an earlier fault.
+func (r *run) describeWaits(o *outage, end sim.Time) (total time.Duration, parts []figure.Part) {
 	// Rounding the moments, and not the waits, makes the waits add up.
-	wait := func(from, to sim.Time) string {
-		const precision = 100 * time.Millisecond
-		return seconds(to.Sub(o.began).Round(precision) - from.Sub(o.began).Round(precision))
+	elapsed := func(at sim.Time) time.Duration { return at.Sub(o.began).Round(100 * time.Millisecond) }
+	moments := []sim.Time{o.began, o.suspected.Add(-r.NodeTimeout), o.suspected, o.failed, o.promoted, end}
+	if !slices.IsSorted(moments) {
+		return elapsed(end), nil
 	}
-	pinged := o.suspected.Add(-r.NodeTimeout)
-	if !slices.IsSorted([]sim.Time{o.began, pinged, o.suspected, o.failed, o.promoted, end}) {
-		return wait(o.began, end) + "." // Some timers were still running from an earlier fault.
+	for i, what := range []string{"to next ping", "node timeout", "to FAIL", "election", "client reload"} {
+		length := elapsed(moments[i+1]) - elapsed(moments[i])
+		parts = append(parts, figure.Part{Text: seconds(length) + " " + what, Length: length})
 	}
-	return fmt.Sprintf("%v in all: %v until a ping to %v went unanswered, %v of node timeout, "+
-		"%v to agree on FAIL, %v for the election, and %v for the client.",
-		wait(o.began, end), wait(o.began, pinged), r.name(primary), wait(pinged, o.suspected),
-		wait(o.suspected, o.failed), wait(o.failed, o.promoted), wait(o.promoted, end))
+	return elapsed(end), parts
 }
 
 func (r *run) narrateMigration(e wire.Event) {
+	if r.isRepairing && e.Kind == wire.EventMigrationStarted {
+		r.note("", "The tool looks at who has which keys, and starts to repair the slot.")
+	}
 	if r.isRepairing && e.Kind != wire.EventMigrationDone && e.Kind != wire.EventMigrationFailed {
 		return // The intermediate states of a repair last too briefly to matter.
 	}
@@ -370,7 +388,11 @@ func (r *run) narrateKeys() {
 		r.notes = slices.DeleteFunc(r.notes, func(n figure.Note) bool {
 			return n.Kind == keysMoved && r.Sched.Now().Sub(sim.Time(n.At)) < time.Millisecond
 		})
-		r.note(keysMoved, "%v now has %d of the slot's %d keys.", r.target, count, len(r.Index.KeysIn(r.movingSlot())))
+		if total := len(r.Index.KeysIn(r.movingSlot())); count < total {
+			r.note(keysMoved, "%v now has %d of the slot's %d keys.", r.target, count, total)
+		} else {
+			r.note(allMoved, "%v now has all keys of the slot.", r.target)
+		}
 	}
 	r.keysOnTarget = count
 }
@@ -411,6 +433,8 @@ func (r *run) reachesReplica(primary slots.Owner) bool {
 func (r *run) narrateFailure(f *client.Failure) {
 	switch command := r.reader.sent[f.ID.Number()].text; f.Status {
 	case wire.TryAgain: // The reply has a note.
+	case wire.ClusterDown:
+		r.noteAt(f.At, rejected, "%v fails with CLUSTERDOWN.", command)
 	case wire.ConnectionError:
 		r.noteAt(f.At, "", "%v fails, because the client cannot connect.", command)
 	default:

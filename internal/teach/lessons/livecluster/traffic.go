@@ -115,7 +115,7 @@ func (r *run) describeReply(shown *figure.Message, m *wire.Message) {
 	label := describeStatus(m.Status)
 	switch m.Status {
 	case wire.OK:
-		shown.Kind = "reply"
+		shown.Kind, label = "reply", r.describeValue(m)
 		r.addOutcome(arrive, m.ID, wire.OK)
 		r.narrateRecovery(arrive, from)
 	case wire.Ask, wire.Moved:
@@ -128,6 +128,19 @@ func (r *run) describeReply(shown *figure.Message, m *wire.Message) {
 		shown.Label = label
 		r.narrateReply(arrive, m)
 	}
+}
+
+// describeValue stands in for the contents of a successful reply. Only counters have values.
+func (r *run) describeValue(m *wire.Message) string {
+	switch {
+	case m.Keys > 1:
+		return "values"
+	case r.isCounter(m.Key):
+		return fmt.Sprint(r.History.WritesInCopy(m.From, m.Key))
+	case m.Flags&wire.FlagNil != 0:
+		return "nil"
+	}
+	return "value"
 }
 
 // describeTransfer fills in a command that one node sends to another for a migration.

@@ -11,6 +11,21 @@ const formatTime = (time) => `${(Math.floor(time / SLIDER_STEP) / 10).toFixed(1)
 const button = (label, onclick, attributes) =>
   el("button", { type: "button", onclick, ...attributes }, label);
 
+/** Returns the line of the log for a figure.Note. Its parts, if any, are drawn as a bar with a legend. */
+function logLine({ at, text, parts = [] }) {
+  const segments = parts.map(({ length }) => {
+    const segment = el("i");
+    segment.style.flexGrow = length / SLIDER_STEP;
+    return segment;
+  });
+  const legend = parts.map((part) => el("span", {}, `${part.text} `));
+  const breakdown = parts.length > 0 && [
+    el("span", { class: "waits bar" }, segments),
+    el("span", { class: "waits legend" }, legend),
+  ];
+  return el("p", {}, el("span", { class: "when" }, formatTime(at)), " ", el("span", {}, text, breakdown));
+}
+
 /** Returns the actions that the page's URL gives for the figure with the given ID, if any. */
 function linkedActions(id) {
   try {
@@ -40,8 +55,9 @@ export class ClusterFigure {
   #outlined = {}; // What the log, the tasks and the strip were last drawn for.
 
   #tasks;
-  #solved;
+  #verdict = el("p", { class: "feedback bad", role: "status" });
   #notice = el("span", { class: "notice" });
+  #leaveView = button("", () => this.#change({ observer: "" }), { class: "notice", hidden: true });
   #toggle = button("Play", () => this.#togglePlay(), { class: "play" });
   #slow = button("Slow", () => this.#toggleSpeed(), { "aria-pressed": "false" });
   #strip = el("svg", { "aria-hidden": "true", preserveAspectRatio: "none" });
@@ -72,7 +88,6 @@ export class ClusterFigure {
       observe: (name) => this.#change({ observer: name === this.#run.observer ? "" : name }),
     });
     this.#tasks = cluster.tasks.map((task) => el("li", {}, task));
-    this.#solved = el("p", { class: "feedback good", role: "status" });
     this.#log.ariaLabel = "Events";
     element.className = "cluster";
     setChildren(
@@ -82,7 +97,7 @@ export class ClusterFigure {
           "div",
           { class: wasSolved ? "tasks solved-before" : "tasks" },
           el("ol", { "aria-label": "Tasks" }, this.#tasks),
-          this.#solved,
+          this.#verdict,
           // This copy reserves the space, so that the buttons do not move when the reader succeeds.
           el("p", { class: "feedback spacer" }, el("b", {}, "Solved. "), cluster.solved),
         ),
@@ -114,7 +129,12 @@ export class ClusterFigure {
     return el(
       "div",
       { class: "controls live" },
-      el("div", { class: "scrubber" }, el("div", {}, this.#strip, this.#slider, this.#notice), this.#clock),
+      el(
+        "div",
+        { class: "scrubber" },
+        el("div", {}, this.#strip, this.#slider, this.#notice, this.#leaveView),
+        this.#clock,
+      ),
       this.#toggle,
       step("‹", "Previous event", -1),
       step("›", "Next event", 1),
@@ -214,12 +234,12 @@ export class ClusterFigure {
     this.#slider.ariaValueText = formatTime(time);
     this.#picture.element.ariaBusy = isWaiting;
     const isStarting = this.#isPlaying && clip.until === 0;
-    const view = run.observer && `as ${run.observer} sees it`;
-    setText(this.#notice, isStarting ? "starting…" : run.featured.length > 0 ? "slow motion" : view);
+    this.#leaveView.hidden = !run.observer;
+    setText(this.#leaveView, `Leave ${run.observer}'s view`);
+    setText(this.#notice, isStarting ? "starting…" : run.featured.length > 0 ? "slow motion" : "");
     if (isWaiting) return;
 
     this.#picture.show(run, reducedMotion.matches);
-    this.#log.hidden = Boolean(run.observer);
     this.#clusterNodes.hidden = !run.observer;
     if (run.observer)
       setText(this.#clusterNodes, `${run.observer}> CLUSTER NODES\n${run.frame.cluster_nodes}`);
@@ -231,12 +251,13 @@ export class ClusterFigure {
     const { clip, time, actions } = this.#run;
     const notes = clip.notes.filter(({ at }) => at <= time);
     const periods = Math.floor((time / clip.end) * clip.outcomes.length);
-    const last = this.#outlined;
-    if (last.clip === clip && last.notes === notes.length && last.periods === periods) return;
-    this.#outlined = { clip, notes: notes.length, periods };
+    const hint = clip.hints.find(({ from, until }) => from <= time && time < until)?.text;
+    const outline = { clip, notes: notes.length, periods, hint };
+    if (Object.entries(outline).every(([name, value]) => this.#outlined[name] === value)) return;
+    this.#outlined = outline;
 
     this.#showNotes(notes);
-    this.#showTasks(clip.done.filter((at) => at <= time).length);
+    this.#showTasks(clip.done.filter((at) => at <= time).length, hint);
     this.#link.search =
       actions.length > 0 ? new URLSearchParams({ [this.#id]: JSON.stringify(actions) }) : "";
     this.#strip.setAttribute("viewBox", `0 0 ${clip.outcomes.length} 1`);
@@ -257,9 +278,7 @@ export class ClusterFigure {
 
   /** Changes only the lines that differ, because a screen reader reads those that are added. */
   #showNotes(notes) {
-    const lines = notes.map(({ at, text }) =>
-      el("p", {}, el("span", {}, formatTime(at)), " ", el("span", {}, text)),
-    );
+    const lines = notes.map(logLine);
     const shown = [...this.#log.children];
     const differs = shown.findIndex((line, i) => line.textContent !== lines[i]?.textContent);
     const kept = differs < 0 ? shown.length : differs;
@@ -269,15 +288,18 @@ export class ClusterFigure {
     this.#log.scrollTop = this.#log.scrollHeight;
   }
 
-  #showTasks(done) {
+  #showTasks(done, hint) {
     const isSolved = done > 0 && done === this.#tasks.length;
     for (const [i, task] of this.#tasks.entries()) {
       task.classList.toggle("done", i < done);
       task.ariaCurrent = i === done ? "step" : null;
     }
-    if (isSolved === this.#solved.hasChildNodes()) return;
     const isDemo = this.#demo.includes(this.#run.actions.at(-1));
-    setChildren(this.#solved, isSolved && [el("b", {}, isDemo ? "Done. " : "Solved. "), this.#data.solved]);
+    let [heading, text] = hint ? ["Too late. ", hint] : ["", ""];
+    if (isSolved) [heading, text] = [isDemo ? "Done. " : "Solved. ", this.#data.solved];
+    if (this.#verdict.textContent === heading + text) return;
+    this.#verdict.className = isSolved ? "feedback good" : "feedback bad";
+    setChildren(this.#verdict, heading !== "" && [el("b", {}, heading), text]);
     if (isSolved && !isDemo) this.#onSolved();
   }
 }
