@@ -103,7 +103,8 @@ func TestNotes(t *testing.T) {
 			"restarts", "restarts(.|\n)*restarts", nil},
 		"return to stale timers":    {"0.7s isolate A, 3.2s restore A", "", "no-majority", []string{redis7}},
 		"return without a majority": {"1s kill A, 1.1s kill B, 9s restore B", "B answers again", "no-failover", nil},
-		"second outage":             {"1s kill A, 1.5s restore A, 2s kill A", `went away.\n(- 0\.\d.s to next|[^-]|$)`, "no-maj", nil},
+		"second outage": {"1s kill A, 1.5s restore A, 2s kill A",
+			`went away.\n(- 0\.\d.s to next|[^-]|$)`, "no-maj", nil},
 		"early repair": {open + ", 3s kill C, 3.1s migrate, 3.2s restore C, 3.3s migrate",
 			"left-open", `error(.|\n)*error|repair`, nil},
 		"failure before any key": {"1s migrate, 2s kill B, 2.1s migrate, 2.2s restore B, 6s migrate",
@@ -248,7 +249,7 @@ func TestRandomActions(t *testing.T) {
 	}
 }
 
-// A primary that returns at any moment of its failover, or fails together with another node, must not confuse the notes.
+// A primary that returns during its failover, or fails together with another node, must not confuse the notes.
 func TestEveryFailoverIsToldInFull(t *testing.T) {
 	f := mustFigure(t, redis7)
 	for at := 2 * time.Second; at < 6*time.Second; at += 200 * time.Millisecond {
