@@ -105,6 +105,13 @@ func TestCost(t *testing.T) {
 	wantNumbers(t, v.cost(), "1,200", "400", "25", "1,600")
 }
 
+// Most of an increase can be traffic that the higher load would cause on any cluster.
+func TestCostOfMoreTraffic(t *testing.T) {
+	v := example()
+	v.Today.Checks[0].Monthly.Transfer, v.Options[0].Checks[0].Monthly.Transfer = new(400.0), new(1200.0)
+	wantNumbers(t, v.cost(), "2,400", "1,400", "140", "1,000", "800")
+}
+
 // The three extra shards cost $600 a month, and a sale of 73 hours needs them for a tenth of it.
 func TestScalingUpForASale(t *testing.T) {
 	v := example()

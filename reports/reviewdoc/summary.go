@@ -226,11 +226,25 @@ func (v *review) cost() string {
 	case v.keepsToday():
 		return msg + ", " + difference + " more than now, because the traffic between zones follows the load."
 	case more > 0:
-		return msg + ", " + difference + " more than " + today + "."
+		return msg + ", " + difference + " more than " + today + "." + v.addedTransfer(more)
 	case more < 0:
 		return msg + ", and saves " + difference + " of " + today + "."
 	}
 	return msg + ", the same as today."
+}
+
+// addedTransfer says how much of the first option's extra cost per month is for traffic between zones,
+// if that is a notable part of it.
+func (v *review) addedTransfer(more float64) string {
+	before, after := v.WithoutAction().Checks[0].Monthly.Transfer, v.first().Checks[0].Monthly.Transfer
+	if before == nil || after == nil {
+		return ""
+	}
+	added := math.Round(*after) - math.Round(*before)
+	if added < more/10 || added > more {
+		return ""
+	}
+	return " Of that increase, " + v.money(added) + " is for more traffic between zones."
 }
 
 // whyNotLess says what goes wrong with a smaller cluster, and what it takes to leave the application as it is.
