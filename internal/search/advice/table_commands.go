@@ -289,7 +289,7 @@ var commandMitigations = []mitigation{{
 			tradeOffIf(decoding > 0, "decoding is assumed to get faster in proportion").
 			assumingIf(p.is(rule.ClientCPU), "there is a more compact encoding that is also faster to decode").
 			onlyIf(meanValueSize(p.culprit) >= 1000 || decoding > 0 && p.is(rule.ClientCPU)).
-			provided(fmt.Sprintf("the values compress by a factor of %d", factor)).
+			provided("the values compress that well"). // A strategy in the file, with its own size, can inherit this.
 			describe("compress the values of %s to 1/%d of their size", p.culprit.Name, factor)
 	}),
 }, {
