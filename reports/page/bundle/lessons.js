@@ -75,10 +75,10 @@ performance.now(),requestAnimationFrame(()=>{let t=Math.min(performance.now()-th
 !1),this.#L(),this.#C()}))}#C(){let t=this.#s,{clip:e,time:s,isWaiting:o}=t,n=(a,c)=>a.textContent===c||$(a,c);n(this.#g,this.#a?"Pause":s<e.end?"Play":"Replay"),n(this.#x,le(s)),this.#b.max=e.end/St,
 this.#b.value=Math.floor(s/St),this.#b.ariaValueText=le(s),this.#o.element.ariaBusy=o;let r=this.#a&&e.until===0;this.#f.hidden=!t.observer,n(this.#f,`Leave ${t.observer}'s view`),n(this.#u,r?"startin\
 g\u2026":t.featured.length>0?"slow motion":""),!o&&(this.#o.show(t,ae.matches),this.#_.hidden=!t.observer,t.observer&&n(this.#_,`${t.observer}> CLUSTER NODES
-${t.frame.cluster_nodes}`),this.#U())}#U(){let{clip:t,time:e,actions:s}=this.#s,o=t.notes.filter(({at:m})=>m<=e),n=Math.floor(e/t.end*t.outcomes.length),r=t.hints.find(({from:m,until:d})=>m<=e&&e<d)?.
-text,a={clip:t,notes:o.length,periods:n,hint:r};if(Object.entries(a).every(([m,d])=>this.#d[m]===d))return;this.#d=a,this.#D(o),this.#W(t.done.filter(m=>m<=e).length,r),this.#S.search=s.length>0?new URLSearchParams(
-{[this.#t]:JSON.stringify(s)}):"",this.#y.setAttribute("viewBox",`0 0 ${t.outcomes.length} 1`);let c=t.outcomes.slice(0,n).map(({succeeded:m,failed:d},u)=>{let f=d/(m+d);return f>=0&&[l("rect",{x:u,y:f,
-width:.85,height:1-f,class:"succeeded"}),l("rect",{x:u,y:0,width:.85,height:f,class:"failed"})]}),h=s.map(({at:m})=>l("path",{d:`M${m/t.end*t.outcomes.length},0v1`,class:"action"}));$(this.#y,c,h)}#D(t){
+${t.frame.cluster_nodes}`),this.#U())}#U(){let{clip:t,time:e,actions:s}=this.#s,o=t.notes.filter(({at:d})=>d<=e),n=Math.floor(e/t.end*t.outcomes.length),r=t.done.filter(d=>d<=e).length,a=t.hints.find(
+({at:d,task:u})=>d<=e&&u===r)?.text,c={clip:t,notes:o.length,periods:n,hint:a};if(Object.entries(c).every(([d,u])=>this.#d[d]===u))return;this.#d=c,this.#D(o),this.#W(r,a),this.#S.search=s.length>0?new URLSearchParams(
+{[this.#t]:JSON.stringify(s)}):"",this.#y.setAttribute("viewBox",`0 0 ${t.outcomes.length} 1`);let h=t.outcomes.slice(0,n).map(({succeeded:d,failed:u},f)=>{let p=u/(d+u);return p>=0&&[l("rect",{x:f,y:p,
+width:.85,height:1-p,class:"succeeded"}),l("rect",{x:f,y:0,width:.85,height:p,class:"failed"})]}),m=s.map(({at:d})=>l("path",{d:`M${d/t.end*t.outcomes.length},0v1`,class:"action"}));$(this.#y,h,m)}#D(t){
 let e=t.map(Vs),s=[...this.#v.children],o=s.findIndex((r,a)=>r.textContent!==e[a]?.textContent),n=o<0?s.length:o;if(!(n===s.length&&n===e.length)){for(let r of s.slice(n))r.remove();this.#v.append(...e.
 slice(n)),this.#v.scrollTop=this.#v.scrollHeight}}#W(t,e){let s=t>0&&t===this.#m.length;for(let[a,c]of this.#m.entries())c.classList.toggle("done",a<t),c.ariaCurrent=a===t?"step":null;let o=this.#r.includes(
 this.#s.actions.at(-1)),[n,r]=e?["Too late. ",e]:["",""];s&&([n,r]=[o?"Done. ":"Solved. ",this.#e.solved]),this.#p.textContent!==n+r&&(this.#p.className=s?"feedback good":"feedback bad",$(this.#p,n!==

@@ -58,11 +58,11 @@ type Part struct {
 	Length time.Duration `json:"length"`
 }
 
-// A Hint tells a reader who has missed the moment for a task what to do. It lasts until the reader acts again.
+// A Hint tells a reader who has missed the moment for a task what to do. It lasts until that task is done.
 type Hint struct {
-	From  time.Duration `json:"from"`
-	Until time.Duration `json:"until"`
-	Text  string        `json:"text"`
+	At   time.Duration `json:"at"`
+	Task int           `json:"task"` // index in [Cluster.Tasks]
+	Text string        `json:"text"`
 }
 
 // Outcomes counts the requests that ended in one period.

@@ -848,7 +848,7 @@ test("a cluster figure shows one node's view, steps through events, and demonstr
   assert.match(await nodeD.textContent(), /D primary/);
 
   const prevent = new ClusterDriver(page, "failover", 2);
-  await prevent.follow(["1 Isolate A"]);
+  await prevent.follow(["1 Isolate A", "12 Restore A"]);
   await prevent.seek(15);
   assert.match(await prevent.verdict(), /^Too late\./);
   await prevent.seek(2);

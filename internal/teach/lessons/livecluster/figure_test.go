@@ -274,7 +274,7 @@ func TestWaitsAddUp(t *testing.T) {
 	for _, part := range note.Parts {
 		sum += part.Length
 	}
-	if len(note.Parts) != 5 || note.Parts[1].Length != 2*time.Second || (sum-note.At+time.Second).Abs() > 50e6 {
+	if len(note.Parts) != 5 || note.Parts[1].Length != 2*time.Second || (sum-note.At+time.Second).Abs() > 100e6 {
 		t.Errorf("the waits are %v, for a recovery at %v", note.Parts, note.At)
 	}
 }
@@ -292,14 +292,14 @@ func TestRepliesShowValues(t *testing.T) {
 	}
 }
 
-func TestHintLastsUntilTheNextAction(t *testing.T) {
+func TestHint(t *testing.T) {
 	f, err := newFigure(Spec{Faults: true, Task: []Task{{"Prevent it.", "no-failover", "promotion", "Be quicker."}}})
 	if err != nil {
 		t.Fatal(err)
 	}
 	late := play(t, f, Request{Actions: script("1s kill A, 9s restore A")})
-	if len(late.Hints) != 1 || late.Hints[0].From < 3*time.Second || late.Hints[0].Until != 9*time.Second {
-		t.Errorf("hints = %v, want one from the promotion until 9 s", late.Hints)
+	if len(late.Hints) != 1 || late.Hints[0].At < 3*time.Second || late.Hints[0].Task != 0 {
+		t.Errorf("hints = %v, want one for the first task, at the promotion", late.Hints)
 	}
 	if done := play(t, f, Request{Actions: script("1s isolate A, 1.1s restore A, 5s kill B")}); len(done.Hints) > 0 {
 		t.Errorf("hints = %v after the task is done", done.Hints)

@@ -184,15 +184,8 @@ func (r *run) checkTasks(c *figure.Clip) {
 		case "":
 		case task.Until:
 			c.Done = append(c.Done, note.At)
-			for i := range c.Hints {
-				c.Hints[i].Until = min(c.Hints[i].Until, note.At)
-			}
 		case task.TooLate:
-			hint := figure.Hint{From: note.At, Until: c.End + 1, Text: task.Hint}
-			if i := slices.IndexFunc(r.Actions, func(a figure.Action) bool { return a.At > note.At }); i >= 0 {
-				hint.Until = r.Actions[i].At
-			}
-			c.Hints = append(c.Hints, hint)
+			c.Hints = append(c.Hints, figure.Hint{At: note.At, Task: len(c.Done), Text: task.Hint})
 		}
 	}
 }

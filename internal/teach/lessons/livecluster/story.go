@@ -300,14 +300,8 @@ func (r *run) narrateRecovery(at sim.Time, node slots.Owner) {
 	for id, o := range r.outages {
 		if o != nil && o.successor == node {
 			total, parts := r.describeWaits(o, at)
-			r.noteAt(
-				at,
-				recovered,
-				"The client reaches %v, %v after %v went away.",
-				node,
-				seconds(total),
-				slots.Owner(id),
-			)
+			primary := slots.Owner(id)
+			r.noteAt(at, recovered, "The client reaches %v, %v after %v went away.", node, seconds(total), primary)
 			r.notes[len(r.notes)-1].Parts = parts
 			o.successor = slots.None
 		}
@@ -317,22 +311,23 @@ func (r *run) narrateRecovery(at sim.Time, node slots.Owner) {
 // describeWaits returns the time from the start of an outage to the given end, and the waits that it consists of.
 // There are none if timers were still running from an earlier fault.
 func (r *run) describeWaits(o *outage, end sim.Time) (total time.Duration, parts []figure.Part) {
-	// Rounding the moments, and not the waits, makes the waits add up.
-	elapsed := func(at sim.Time) time.Duration { return at.Sub(o.began).Round(100 * time.Millisecond) }
+	// The page's clock truncates the moments likewise, so the waits add up to what the reader sees.
+	shown := func(at sim.Time) time.Duration { return time.Duration(at).Truncate(100 * time.Millisecond) }
+	total = shown(end) - shown(o.began)
 	moments := []sim.Time{o.began, o.suspected.Add(-r.NodeTimeout), o.suspected, o.failed, o.promoted, end}
 	if !slices.IsSorted(moments) {
-		return elapsed(end), nil
+		return total, nil
 	}
 	for i, what := range []string{"to next ping", "node timeout", "to FAIL", "election", "client reload"} {
-		length := elapsed(moments[i+1]) - elapsed(moments[i])
+		length := shown(moments[i+1]) - shown(moments[i])
 		parts = append(parts, figure.Part{Text: seconds(length) + " " + what, Length: length})
 	}
-	return elapsed(end), parts
+	return total, parts
 }
 
 func (r *run) narrateMigration(e wire.Event) {
 	if r.isRepairing && e.Kind == wire.EventMigrationStarted {
-		r.note("", "The tool looks at who has which keys, and starts to repair the slot.")
+		r.note("", "The tool starts a repair. It chooses one owner, and moves any other keys there.")
 	}
 	if r.isRepairing && e.Kind != wire.EventMigrationDone && e.Kind != wire.EventMigrationFailed {
 		return // The intermediate states of a repair last too briefly to matter.
@@ -359,12 +354,8 @@ func (r *run) narrateMigration(e wire.Event) {
 	case wire.EventAtomicPaused:
 		r.note("", "%v has the copy. %v pauses writes for the handover.", e.About, e.Node)
 	case wire.EventAtomicDone:
-		r.note(
-			"",
-			"%v deletes its keys. Writes were paused for %v.",
-			e.Node,
-			text.Seconds(time.Duration(e.C).Seconds()),
-		)
+		pause := text.Seconds(time.Duration(e.C).Seconds())
+		r.note("", "%v deletes its keys. Writes were paused for %v.", e.Node, pause)
 	case wire.EventAtomicFailed:
 		r.note("", "The copy fails, and %v keeps the slot with all its keys.", e.Node)
 	case wire.EventMigrationFailed:

@@ -251,13 +251,14 @@ export class ClusterFigure {
     const { clip, time, actions } = this.#run;
     const notes = clip.notes.filter(({ at }) => at <= time);
     const periods = Math.floor((time / clip.end) * clip.outcomes.length);
-    const hint = clip.hints.find(({ from, until }) => from <= time && time < until)?.text;
+    const done = clip.done.filter((at) => at <= time).length;
+    const hint = clip.hints.find(({ at, task }) => at <= time && task === done)?.text;
     const outline = { clip, notes: notes.length, periods, hint };
     if (Object.entries(outline).every(([name, value]) => this.#outlined[name] === value)) return;
     this.#outlined = outline;
 
     this.#showNotes(notes);
-    this.#showTasks(clip.done.filter((at) => at <= time).length, hint);
+    this.#showTasks(done, hint);
     this.#link.search =
       actions.length > 0 ? new URLSearchParams({ [this.#id]: JSON.stringify(actions) }) : "";
     this.#strip.setAttribute("viewBox", `0 0 ${clip.outcomes.length} 1`);
