@@ -29,7 +29,7 @@ clip.frames[0].at<=this.time&&this.time<=this.clip.until)||t!==this.actions||e!=
 return this.clip.messages.filter(t=>t.label&&t.sent<=this.time&&this.time<t.arrived)}act(t){let e=this.actions.filter(({at:o})=>o<=this.time),s=1e3*(Math.floor(this.time/1e3)+1);this.change({actions:[
 ...e,{at:s,...t}],time:s})}change(t){Object.assign(this,t),this.isWaiting&&this.#i()}advance(t){if(!this.isWaiting){let{featured:e,clip:s}=this,o=e.map(({sent:a,arrived:c})=>(c-a)/900),n=t*Math.min(1e9/
 1e3,o.length>0?Math.max(...o):1/0),r=e.length>0?[Math.max(...e.map(({arrived:a})=>a))]:s.messages.filter(({label:a,sent:c})=>a&&c>this.time).map(({sent:a})=>a);this.time=Math.min(this.time+n,s.until,...r)}
-(this.isWaiting||this.clip.until<Math.min(this.time+2e9,this.clip.end))&&this.#i()}async#i(){if(this.#o)return;this.#o=!0;let{actions:t,observer:e}=this,{clip:s,error:o}=await this.#t({actions:t,observer:e,
+(this.isWaiting||this.clip.until<Math.min(this.time+1e9,this.clip.end))&&this.#i()}async#i(){if(this.#o)return;this.#o=!0;let{actions:t,observer:e}=this,{clip:s,error:o}=await this.#t({actions:t,observer:e,
 from:Math.floor(this.time)});this.#o=!1,o?Object.assign(this,this.#s,{time:Math.min(this.time,this.clip.until)}):(this.clip=s,this.#s={actions:t,observer:e},t===this.actions&&(this.time=Math.min(this.
 time,s.end)),this.isWaiting&&this.#i()),this.#e(o)}};var zs=.3*1e9,xt=(i,t,e)=>l("button",{type:"button",onclick:t,...e},i),ie=class{element;#t;#e;#s=l("span");#o=l("span",{class:"tag"});#i=l("p",{class:"detail"});#r=l("ul",{class:"badges"});#a=l("ul",{
 class:"keys"});#l=[];#n;#c;constructor(t,e,{act:s,observe:o}){let n=(r,a)=>()=>s({do:r()?"restore":a,on:t});this.#e=xt([l("b",{},t)," ",this.#s],()=>o(t),{class:"title",title:`See the cluster as ${t} \

@@ -762,11 +762,11 @@ test("every task of the cluster figures can be solved, and a native engine shows
     await waitUntilReady(page);
     assert.equal(await page.locator(".solved-before").count(), walkthroughs.length);
   }
-  // Each request replays at least 30 s of the run, and returns a clip of which 2 s are new.
+  // Each request replays at least 30 s of the run, and returns a clip of which 3 s are new.
   t.diagnostic(
     `a clip takes ${median(elapsed).toFixed(0)} ms, and at most ${Math.max(...elapsed).toFixed(0)} ms`,
   );
-  assert.ok(median(elapsed) < 2000 / 5, "the engine is less than five times as fast as the clock");
+  assert.ok(median(elapsed) < 3000 / 5, "the engine is less than five times as fast as the clock");
 });
 
 test("rewinding a cluster figure, repeating an action or following its link gives the same state", async () => {

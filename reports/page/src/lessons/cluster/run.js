@@ -4,7 +4,7 @@
 export const SECOND = 1e9;
 
 const SLOW_TRIP_MS = 900; // How long a labeled message takes on the screen.
-const PREFETCH = 2 * SECOND;
+const PREFETCH = SECOND; // The next clip is requested this long before the current one ends.
 
 /**
  * A run of a cluster figure, and the reader's position in it. The run is nothing but a list of
