@@ -20,6 +20,9 @@ var effectClaims = []claim{
 	{`P99 #`, func(f *facts) []bounds { return is(f.Latency.P99.Mean / 1e6) }},
 	{`P90 of #`, func(f *facts) []bounds { return is(f.Latency.P90 / 1e6) }},
 	{`(?:the SLO:|and) # of operations fail`, func(f *facts) []bounds { return is(f.Errors.Rate) }},
+	{`# of operations still hang when the run ends`, func(f *facts) []bounds {
+		return is(f.Errors.Rate * f.Errors.Kinds["UNANSWERED"] / f.Errors.Count())
+	}},
 	{`all operations fail`, func(f *facts) []bounds {
 		return f.assert(f.Throughput.Mean == 0, "some operations succeed")
 	}},
