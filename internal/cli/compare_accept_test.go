@@ -97,6 +97,7 @@ func TestUnusedAcceptLineIsANote(t *testing.T) {
 
 // Each warning passes with the line that is printed for it, and none of them outlives its change.
 func TestEveryWarningCanBeAccepted(t *testing.T) {
+	tier.Slow(t)
 	const needsGossip = `node = { appendonly = true, min_replicas_to_write = 1 }
 event.late = { at = "19ms", do = "stall", node = "primary 0", block_time = "1us" }`
 	const base = `

@@ -15,6 +15,7 @@ import (
 	"hotslot/internal/run/experiment"
 	"hotslot/internal/scenario"
 	"hotslot/internal/testutil/realserver"
+	"hotslot/internal/testutil/tier"
 	"hotslot/result"
 )
 
@@ -99,6 +100,7 @@ func checkBranch(t *testing.T, args string, status int, summary string) outcome 
 }
 
 func TestCompareWithBase(t *testing.T) {
+	tier.Slow(t)
 	const app, all = "capacity/app.toml", "capacity/*.toml"
 	const regression, outside = `^## Failed: [^\n]*latency went from`, `^## Failed: .*outside the repository`
 	padding := strings.Repeat("# A comment, which hides the rename from Git.\n", 20)

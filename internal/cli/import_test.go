@@ -9,6 +9,7 @@ import (
 
 	"hotslot/internal/run/experiment"
 	"hotslot/internal/scenario"
+	"hotslot/internal/testutil/tier"
 	"hotslot/result"
 )
 
@@ -16,6 +17,7 @@ import (
 // measured on that cluster. Without any edits, the scenario must predict CPU
 // utilization within 15% and the P99 within 25%.
 func TestImport(t *testing.T) {
+	tier.Slow(t)
 	for _, tt := range []struct {
 		folder, found string
 		change        string

@@ -9,6 +9,7 @@ import (
 
 	"hotslot/internal/run/experiment"
 	"hotslot/internal/scenario"
+	"hotslot/internal/testutil/tier"
 	"hotslot/result"
 )
 
@@ -201,6 +202,7 @@ func TestDamagedFilesAreRefused(t *testing.T) {
 }
 
 func TestOutsideTextCannotIssueCommands(t *testing.T) {
+	tier.Slow(t)
 	t.Chdir(t.TempDir())
 	const file = "::error::\n::error::\x1b[2J##[error].toml"
 	const hostile = `::error::\u001b[2J\u202e ##[error] ::error::x`

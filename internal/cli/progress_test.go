@@ -7,9 +7,12 @@ import (
 	"testing"
 	"testing/synctest"
 	"time"
+
+	"hotslot/internal/testutil/tier"
 )
 
 func TestProgressOnlyOnTerminal(t *testing.T) {
+	tier.Slow(t)
 	file := write(t, t.TempDir(), "tiny.toml", tiny)
 	for _, args := range [][]string{
 		{"run", file}, {"run", file, "--shard", "1/1", "--out", t.TempDir()},

@@ -62,6 +62,7 @@ func TestPeakAfterFailure(t *testing.T) {
 
 // The runs of an answer are an ordinary scenario, whose text alone reproduces it.
 func TestSavedRunsRepeatTheAnswer(t *testing.T) {
+	tier.Slow(t)
 	t.Parallel()
 	s, err := with(parseScenario(t, oneNode), "duration=300ms", "load=0.5", "slo=p99 < 400us")
 	if err != nil {
@@ -165,6 +166,7 @@ workload.app = { kind = "keys", keys = "k:%d", count = 10_000, rate = "30k/s", m
 
 // The flushes send as many commands as there are increments, but only after the first 3 s.
 func TestUnsettledAnswer(t *testing.T) {
+	tier.Slow(t)
 	t.Parallel()
 	s := parseScenario(t, `
 duration = "1s"

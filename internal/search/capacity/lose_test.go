@@ -106,6 +106,7 @@ workload.jobs = { kind = "queue", keys = ["jobs"], rate = "39/s", consumers = 28
 // Consumers with little time to spare are still behind long after the failover, but only if their queue
 // was in the zone. A light load must show which zone that is.
 func TestWorstFailureCountsQueues(t *testing.T) {
+	tier.Slow(t)
 	t.Parallel()
 	s := newSearcher(`
 cluster  = { primaries = 3, replicas = 1, zones = 3, node_timeout = "2s", require_full_coverage = false }

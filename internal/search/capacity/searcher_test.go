@@ -101,6 +101,7 @@ workload.w = { kind = "keys", keys = "k:%d", count = 10_000, rate = "500k/s", mi
 // The consumers of a split queue serve all of its shards. The
 // totals must not depend on how the runs start.
 func TestSplitQueueInShortRuns(t *testing.T) {
+	tier.Slow(t)
 	t.Parallel()
 	s := newSearcher(`
 duration = "3s"

@@ -22,6 +22,7 @@ workload.w = { kind = "keys", keys = "k:%d", count = 100, rate = "3500/s" }`
 // A cluster that simply saturates needs one plain run besides the six that confirm its maximum. A chart needs more, but
 // does not change the answer.
 func TestPlainRunsOfASearch(t *testing.T) {
+	tier.Slow(t)
 	t.Parallel()
 	var found []result.StrategyCapacity
 	var runs []int

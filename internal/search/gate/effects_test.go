@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"hotslot/internal/scenario"
+	"hotslot/internal/testutil/tier"
 	"hotslot/reports"
 	"hotslot/result"
 )
@@ -172,6 +173,7 @@ func perRequest(n int) int { return 1 + n }
 func perProcess(n int) int { return 1 + n/25 }
 
 func TestFlushes(t *testing.T) {
+	tier.Slow(t)
 	once := func(rows string) variant { return variant{at: map[int]string{77: rows}} }
 	checkEffects(t, []effectTest{
 		{"some requests", base, variant{at: every(20, "flushdb")}, "flush FLUSHDB", "250 times per second"},
@@ -257,6 +259,7 @@ func TestFlushesInASuite(t *testing.T) {
 
 // A failure that no run can show says nothing about the load, so its accept line must not excuse that.
 func TestAcceptedFailureExcusesNoLoad(t *testing.T) {
+	tier.Slow(t)
 	const reads = "get,user:@; get,user:@; get,user:@; get,user:@; get,user:@"
 	busy := []string{"5k/s", "40k/s", "5ms", "20ms"}
 	before := variant{each: reads, edits: busy}.parse(t, "")
@@ -347,6 +350,7 @@ func TestConnectionsWithoutKeys(t *testing.T) {
 }
 
 func TestRecordedMemory(t *testing.T) {
+	tier.Slow(t)
 	const hour, long = "set,nonce:#,200,3600", "set,nonce:#,200,60000"
 	nonces := func(row string, edits ...string) variant { return variant{nonce: row, edits: edits} }
 	asCache := []string{`"nonce:*" = {`, `"nonce:*" = { purpose = "cache",`}
@@ -456,6 +460,7 @@ func TestMemoryOfEachPattern(t *testing.T) {
 }
 
 func TestRecordedHitRatio(t *testing.T) {
+	tier.Slow(t)
 	const none = "from 95% to 0%"
 	unique := variant{read: "get,page:@:#; set,page:@:#,900,600", fill: "none"}
 	notCache := []string{`, purpose = "cache"`, ""}
@@ -519,6 +524,7 @@ func TestRecordedHitRatio(t *testing.T) {
 }
 
 func TestStartup(t *testing.T) {
+	tier.Slow(t)
 	const load, entry, line = "hgetall,redirects", `"HGETALL redirects"`, `startup = ["HGETALL redirects"]`
 	lookups := variant{each: "hget,redirects"}
 	var seeds []string
@@ -555,6 +561,7 @@ func TestStartup(t *testing.T) {
 
 // An entry is honored, and offered, only for a command at the start of a process.
 func TestStartupAmidTraffic(t *testing.T) {
+	tier.Slow(t)
 	repeat := func(n int, row string) (rows string) {
 		for i := range n {
 			rows += fmt.Sprintf(row+"; ", i)
@@ -756,6 +763,7 @@ func sharing(t *testing.T, accept string, workloads ...string) *scenario.Scenari
 }
 
 func TestSharedKeys(t *testing.T) {
+	tier.Slow(t)
 	const reader = "rate = '1k/s', mix = { get = 1 }"
 	writer := func(rate, ttl, size string) string {
 		return fmt.Sprintf("rate = '%s/s', ttl = '%s', value_size = '%s', mix = { setex = 1 }", rate, ttl, size)

@@ -9,6 +9,7 @@ import (
 
 	"hotslot/internal/run/lab"
 	"hotslot/internal/scenario"
+	"hotslot/internal/testutil/tier"
 	"hotslot/result"
 )
 
@@ -74,6 +75,7 @@ const (
 
 // Each harmful change fails under its own name, passes with its approval, and can be undone.
 func TestHarmfulTraffic(t *testing.T) {
+	tier.Slow(t)
 	for _, test := range []struct{ want, before, after string }{
 		{"round-trips p:*", batch, loop},
 		{"no-pipeline p:*", "get,p:#1; get,p:#2,0; get,p:#3,0; get,p:#4,0", loop},
