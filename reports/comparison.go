@@ -143,8 +143,8 @@ func Compare(r *result.Result, g Goal) Comparison {
 	return c
 }
 
-// ShownVerdict returns the verdict that gives s its mark and its color. It is that on the SLO, except that an option
-// which has failed a retest counts as a miss.
+// ShownVerdict returns the verdict that gives s its mark and its color. That is the SLO verdict, except that an option
+// that has failed a retest counts as a miss.
 func ShownVerdict(s *result.Strategy) result.Verdict {
 	if s.Refuted {
 		return result.Fail

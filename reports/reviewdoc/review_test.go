@@ -249,7 +249,7 @@ func TestRowForTransfer(t *testing.T) {
 	}
 }
 
-// A review that is stopped when it has only ruled options out does not claim that none can pass.
+// A review that is stopped before any option has passed must not claim that none can.
 func TestNoAnswerYet(t *testing.T) {
 	v := example()
 	v.Verdict, v.Options = result.Inconclusive, v.Options[1:3]

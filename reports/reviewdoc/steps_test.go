@@ -69,7 +69,7 @@ func TestSteps(t *testing.T) {
 	}
 }
 
-// A managed service has no Sentinels of which its users would know.
+// A managed service does not expose Sentinels, so its steps must not mention them.
 func TestSentinelsInSteps(t *testing.T) {
 	state := func(kind string, replicas int) result.ClusterState {
 		return result.ClusterState{Kind: kind, Shards: 1, Replicas: replicas}

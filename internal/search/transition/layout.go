@@ -114,8 +114,8 @@ func matched(before, wanted *slots.Table, from, to int, sizes []int64) *slots.Ta
 	return after
 }
 
-// Moves returns the slots that each primary must take over to get from the placement in a plain run of one trial to
-// that of another. Both must have slots. Errors are those of [lab.Lab.Owners] and [lab.Lab.SlotSizes].
+// Moves returns the slots that each primary must take over to turn today's placement into the target's. Both trials
+// must use hash slots. It returns the errors of [lab.Lab.Owners] and [lab.Lab.SlotSizes].
 func Moves(l *lab.Lab, today, target lab.Trial) (all []result.SlotMove, err error) {
 	before, err := l.Owners(today)
 	if err != nil {

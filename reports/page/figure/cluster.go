@@ -134,8 +134,8 @@ type Message struct {
 	// Kind is "heartbeat", "pfail", "fail", "election", "request", "reply", "ASK", "MOVED", "error" or "data".
 	Kind string `json:"kind"`
 
-	// Label is set if the message deserves slow motion. The page stretches the trips of the others to make
-	// them visible, and delays each by Leg such trips, so that an answer follows its question.
+	// Label is set if the page shows the message in slow motion. Other messages are drawn with a fixed, longer
+	// travel time. Leg is the number of trips that precede the message, such as 1 for a reply.
 	Label string `json:"label,omitempty"`
 	Leg   int    `json:"leg,omitempty"`
 }

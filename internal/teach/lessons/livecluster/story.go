@@ -228,7 +228,7 @@ func (r *run) narrateSuspicion(node, suspect slots.Owner) {
 	switch reports := len(r.flagging(suspect, gossip.PFAIL|gossip.FAIL)); {
 	case !r.isConnected(node): // It suspects everybody.
 		return
-	case r.isConnected(suspect) && !r.isOwner(suspect): // It has just been reconnected, and still does.
+	case r.isConnected(suspect) && !r.isOwner(suspect): // It has just been reconnected, and its timers are stale.
 		return
 	case !r.isOwner(node):
 		if view.PrimaryOf(node) == suspect {
@@ -295,7 +295,7 @@ func (r *run) narrateElection(e wire.Event) {
 	}
 }
 
-// narrateRecovery adds up an outage when the client first gets a reply from the node that has taken over.
+// narrateRecovery notes the length of an outage when the client gets its first reply from the promoted replica.
 func (r *run) narrateRecovery(at sim.Time, node slots.Owner) {
 	for id, o := range r.outages {
 		if o != nil && o.successor == node {
@@ -311,7 +311,7 @@ func (r *run) narrateRecovery(at sim.Time, node slots.Owner) {
 // describeWaits returns the time from the start of an outage to the given end, and the waits that it consists of.
 // There are none if timers were still running from an earlier fault.
 func (r *run) describeWaits(o *outage, end sim.Time) (total time.Duration, parts []figure.Part) {
-	// The page's clock truncates the moments likewise, so the waits add up to what the reader sees.
+	// Truncate each time as the page's clock does, so that the waits add up to the times shown.
 	shown := func(at sim.Time) time.Duration { return time.Duration(at).Truncate(100 * time.Millisecond) }
 	total = shown(end) - shown(o.began)
 	moments := []sim.Time{o.began, o.suspected.Add(-r.NodeTimeout), o.suspected, o.failed, o.promoted, end}

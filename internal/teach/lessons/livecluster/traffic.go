@@ -18,7 +18,7 @@ import (
 // reactionTime is longer than a node or the client takes to act on a message that has arrived.
 const reactionTime = 5 * time.Millisecond
 
-// traffic holds the messages of a run so far, and how its requests have ended.
+// traffic holds the messages and the request outcomes of a run so far.
 type traffic struct {
 	messages  []figure.Message
 	outcomes  []outcome
