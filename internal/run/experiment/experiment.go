@@ -1,10 +1,9 @@
 // Package experiment runs scenarios and draws statistical conclusions from them.
 //
 // [Run] simulates every strategy with every seed, in parallel, combines the runs into
-// means with confidence intervals, and evaluates the thresholds. [Compare] finds the
-// differences between two results. A [Cache] avoids repeating runs, and [RunPart] and
-// [Merge] split the work across machines. Every run simulates the settings that it is given;
-// searches and their shortcuts are in package lab.
+// means with confidence intervals, and evaluates the thresholds. A [Cache] avoids
+// repeating runs, and [RunPart] and [Merge] split the work across machines. Every run
+// simulates the settings that it is given; searches and their shortcuts are in package lab.
 //
 // All strategies use the same seeds, so comparisons are paired by seed. Results do not
 // depend on the number of cores. The cluster model itself is in package sim and its
