@@ -48,7 +48,7 @@ func TestStdoutWriteError(t *testing.T) {
 	file := write(t, t.TempDir(), "x.toml", tiny)
 	for _, args := range [][]string{
 		{"run", file, "--seeds", "1"}, {"run", file, "--seeds", "1", "--format", "csv"},
-		{"check", file}, {"list"}, {"list", "versions"}, {"slot", "a"}, {"tags", "--template", "%d"},
+		{"check", file}, {"list"}, {"list", "versions"}, {"slot", "a"}, {"slot", "--tags", "%d"},
 	} {
 		var stderr strings.Builder
 		m := newMain()

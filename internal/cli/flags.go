@@ -86,14 +86,6 @@ func (f flagSet) addChoice(name, usage string, p *string, choices []string) {
 	}, cobra.FixedCompletions(choices, cobra.ShellCompDirectiveNoFileComp))
 }
 
-// require makes it a usage error to omit any of the named flags.
-func (f flagSet) require(names ...string) {
-	for _, name := range names {
-		f.cmd.MarkFlagRequired(name)
-		f.cmd.Flag(name).Usage += " (required)"
-	}
-}
-
 // has reports whether the named flag was given.
 func (f flagSet) has(name string) bool { return f.cmd.Flags().Changed(name) }
 

@@ -39,7 +39,7 @@ var addressWithUser = regexp.MustCompile(`(?s)^((?:--[\w-]+=)?)(?:[\w.+/-]*:[^\\
 var passwordFlags = []string{"-a", "--pass", "--password", "--auth"}
 
 // keyCommands are the commands whose arguments include names of keys.
-var keyCommands = []string{"slot", "tags", "trace"}
+var keyCommands = []string{"slot", "trace"}
 
 // hidePasswords returns args with a stand-in for each one that may hold a password. Commands get only
 // the stand-ins, so they cannot repeat a password in a message or a file, wherever it was put.

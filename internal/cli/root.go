@@ -85,11 +85,10 @@ Exit status:
 	addGroup("Run simulations", m.withGlobs(m.runCommand()), m.capacityCommand(), m.adviseCommand(),
 		m.reviewCommand(), m.traceCommand())
 	addGroup("Write scenarios", m.initCommand(), m.withGlobs(m.importCommand()), m.recordCommand(),
-		m.benchCommand(), m.withGlobs(m.checkCommand()), m.listCommand())
+		m.benchCommand(), m.withGlobs(m.checkCommand()), m.listCommand(), m.slotCommand())
 	addGroup("Work with results", m.compareCommand(), m.withGlobs(m.reportCommand()), m.withGlobs(m.mergeCommand()))
-	addGroup("Practice with real tools", m.drillCommand(), m.serveCommand())
-	addGroup("Work with hash slots", m.slotCommand(), m.tagsCommand())
-	root.AddCommand(m.learnCommand(), m.versionCommand())
+	addGroup("Learn and teach", m.learnCommand(), m.drillCommand(), m.serveCommand())
+	root.AddCommand(m.versionCommand())
 	root.InitDefaultCompletionCmd()
 	root.InitDefaultHelpCmd()
 	help, _, _ := root.Find([]string{"help"})

@@ -367,9 +367,9 @@ func (p *problem) describeParts(parts int, noun string) string {
 	case !p.isSized:
 		return fmt.Sprintf("%d %ss spread evenly over the primaries", parts, noun)
 	case parts == p.Cluster.Primaries:
-		return "one " + noun + " per primary (simulate tags finds such names)"
+		return "one " + noun + " per primary (simulate slot --tags finds such names)"
 	}
-	return fmt.Sprintf("%d %ss on different primaries (simulate tags finds such names)", parts, noun)
+	return fmt.Sprintf("%d %ss on different primaries (simulate slot --tags finds such names)", parts, noun)
 }
 
 // splitInto returns the settings that divide each key of w, and its data, into the given total number of parts.
