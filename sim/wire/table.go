@@ -3,7 +3,7 @@ package wire
 // The command table. A row holds the properties that a command can share with others; see [commandInfo] for the
 // columns. The simulator, the importer and the benchmark ask for these, and name a command only for what is particular
 // to it, such as the options of SORT or the effect of RENAME on a node. To add a command, add a row to otherCommands,
-// as CONTRIBUTING.md describes.
+// as docs/design/recipes.md describes.
 
 // Syntax and cost of the commands that run a script. The cost applies if the workload does
 // not describe the script; see [Script].
