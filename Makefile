@@ -18,7 +18,7 @@ FUZZTIME ?= 5m
 # The profile for optimized builds, or "off". It is not named default.pgo, which would slow down every first build.
 export PGO ?= cmd/simulate/release.pgo
 
-.PHONY: help build build-pgo test test-slow race fmt lint cross-check cross-build vulncheck generate scenarios site validate conform swarm scoreboard realbench advice-check import-check java-check client-check review-check review-accuracy determinism page-test fuzz bench pgo snapshot slurm-check e2e module-path
+.PHONY: help build build-pgo test test-slow race fmt lint cross-check cross-build vulncheck generate scenarios site validate conform swarm scoreboard realbench advice-check import-check release-check java-check client-check review-check review-accuracy determinism page-test fuzz bench pgo snapshot slurm-check e2e module-path
 
 help: ## List the targets
 	@sed -nE 's/^([a-z0-9-]+):.*## /\1\t/p' Makefile | expand -t 17
@@ -95,6 +95,9 @@ advice-check: ## Compare advice with real servers (needs redis-server), as in: m
 import-check: ## Compare advice on live imports with real servers and libraries (needs redis-server and Node)
 	cd dev/realbench/libraries && npm ci --no-audit --no-fund --ignore-scripts
 	$(call dev,realbench) -config libraries $(FLAGS)
+
+release-check: ## Run the noisy CPU measurements on real servers that precede a release (needs redis-server and Node)
+	.ci/check-real-servers
 
 java-check: ## Measure Lettuce or Redisson (needs redis-server and Maven), as in: make java-check FLAGS='-config lettuce/7.7/defaults/killed -trials 3'
 	cd dev/realbench/lettuce && mvn -q -P 6.8 && mvn -q -P 7.7 && javac -cp 'target/6.8/*' -d target Load.java

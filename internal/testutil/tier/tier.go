@@ -1,9 +1,9 @@
 // Package tier divides the tests into a quick tier and a slow tier.
 //
-// "go test ./..." runs the quick tier, which must take less than two minutes on
-// two cores. Setting HOTSLOT_SLOW=1, as "make test-slow" and CI do, adds the
-// slow tier. There is no other switch, so CI runs every test. It finds the slow
-// ones by the words "in the slow tier" in the log of the quick tier.
+// "go test ./..." runs the quick tier, whose tests should take about a minute on
+// two cores. Setting HOTSLOT_SLOW=1, as "make test-slow" does, adds the slow tier.
+// CI runs the quick tier, and then repeats with that setting each test that was
+// skipped or has logged the words "in the slow tier".
 package tier
 
 import (
