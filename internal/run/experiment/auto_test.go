@@ -1,7 +1,6 @@
 package experiment
 
 import (
-	"context"
 	"math/rand/v2"
 	"reflect"
 	"strings"
@@ -47,7 +46,8 @@ duration = "20ms"
 warmup   = "5ms"
 node.costs.pause_rate = "0/s" # One pause would decide the P99 of so short a run.
 [cluster]
-gossip = false
+primaries = 1
+gossip    = false
 [workload.w]
 kind  = "keys"
 keys  = "k:%d"
@@ -61,24 +61,27 @@ rate = "30k/s"
 baseline = "throughput > LIMIT"
 `
 
+// runShop runs the shop scenario with the given limit on its throughput.
+func runShop(t *testing.T, limit string, jobs int) *result.Result {
+	t.Helper()
+	return run(t, parse(t, strings.Replace(shop, "LIMIT", limit, 1)), Options{Jobs: jobs})
+}
+
 // With seeds = "auto", the number of seeds depends only on the results, not on parallelism.
 func TestAutoSeeds(t *testing.T) {
-	run := func(limit string, jobs int) *result.Result {
-		r, err := Run(context.Background(), parse(t, strings.Replace(shop, "LIMIT", limit, 1)), Options{Jobs: jobs})
-		if err != nil {
-			t.Fatal(err)
-		}
-		return r
-	}
-	easy, hard := run("10k/s", 1), run("19k/s", 1)
+	easy, hard := runShop(t, "10k/s", 1), runShop(t, "19k/s", 1)
 	if len(easy.Seeds) >= len(hard.Seeds) || len(hard.Auto.Undecided) > 0 ||
 		!reflect.DeepEqual(hard.Auto.LastUndecided, []string{"throughput > 19k/s for baseline"}) {
 		t.Errorf("a clear threshold takes %d seeds, a close one %d: %+v", len(easy.Seeds), len(hard.Seeds), hard.Auto)
 	}
-	if again := run("19k/s", 5); !reflect.DeepEqual(result.Rounded(again), result.Rounded(hard)) {
+	if again := runShop(t, "19k/s", 5); !reflect.DeepEqual(result.Rounded(again), result.Rounded(hard)) {
 		t.Errorf("the result differs with five jobs: %+v, %d seeds", again.Auto, len(again.Seeds))
 	}
-	none := run("20k/s", 3)
+}
+
+func TestAutoSeedsGiveUp(t *testing.T) {
+	tier.Slow(t)
+	none := runShop(t, "20k/s", 3)
 	if len(none.Seeds) != scenario.MaxAutoSeeds || len(none.Auto.Undecided) != 1 ||
 		none.Assertions[0].Verdict != result.Inconclusive {
 		t.Errorf("a value equal to the limit must stay undecided; got %d seeds: %+v", len(none.Seeds), none.Auto)

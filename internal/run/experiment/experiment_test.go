@@ -31,18 +31,18 @@ warmup   = "50ms"
 primaries = 3
 replicas  = 1
 [node]
-costs = "round-100k"
+costs = { profile = "round-100k", speed = 0.1 } # 10k ops/s
 [workload.page-views]
 kind      = "counter"
 key       = "page:view:count"
-rate      = "120k/s"
-read_rate = "200/s"
+rate      = "12k/s"
+read_rate = "40/s"
 [workload.catalogue]
 kind       = "keys"
 keys       = "product:%d"
 count      = 10_000
 popularity = "zipf(0.99)"
-rate       = "40k/s"
+rate       = "4k/s"
 mix        = { get = 0.9, set = 0.1 }
 [strategy.baseline]
 [strategy.same]
@@ -58,7 +58,7 @@ any   = ["stale.rate > 0", "throughput > 100 * baseline"]
 `
 
 // light is for tests that do not look at the measurements.
-const light = "load = 0.05" + small
+const light = "load = 0.2" + small
 
 func parse(t *testing.T, text string) *scenario.Scenario {
 	t.Helper()

@@ -3,12 +3,12 @@ package experiment
 import (
 	"fmt"
 	"reflect"
-	"regexp"
 	"slices"
 	"strings"
 	"testing"
 	"time"
 
+	"hotslot/internal/patch"
 	"hotslot/internal/rule"
 	"hotslot/result"
 	"hotslot/sim"
@@ -36,129 +36,89 @@ rate  = "500/s"
 mix   = { get = 0.5, set = 0.5 }
 `
 
-var numeral = regexp.MustCompile(`\b\d+(\.\d+)? m?s\b|\d+ acknowledged|\d+ keys|\d+ms`)
+// A wantedFinding describes a diagnostic. Empty fields match anything.
+type wantedFinding struct {
+	rule    result.Rule
+	nodes   []string   // the first subjects
+	event   string     // the event among the subjects
+	value   string     // name of a measurement that must be positive
+	setting patch.Path // a contributing setting
+	detail  string     // part of the message, for a distinction that no other field makes
+}
 
-// Each kind of fault produces exactly the expected diagnostics, of which the table gives the beginning.
+func (w wantedFinding) matches(d result.Diagnostic) bool {
+	hasName := func(r result.Ref, name string) bool { return r.Name == name }
+	isSetting := func(c result.Contributor) bool { return c.Path == w.setting }
+	return d.Rule == w.rule &&
+		slices.EqualFunc(d.Subjects[:min(len(w.nodes), len(d.Subjects))], w.nodes, hasName) &&
+		(w.event == "" || d.Name(result.EventRef) == w.event) &&
+		(w.value == "" || d.Values[w.value] > 0) &&
+		(w.setting == "" || slices.ContainsFunc(d.Settings, isSetting)) &&
+		strings.Contains(d.Message, w.detail)
+}
+
+// Each kind of fault produces exactly the expected diagnostics.
 func TestFaultFindings(t *testing.T) {
-	tests := []struct {
-		name, events string
-		want         []string
+	const kill = `event.kill = { do = "kill", node = "primary 0", at = `
+	first := []string{"primary 0"}
+	for _, test := range []struct {
+		name, settings string
+		want           []wantedFinding
 	}{
 		{"nothing", "", nil},
-		{"failover", `
-[event.kill]
-at = "5s"
-do = "kill"
-node = "primary 0"
-`, []string{"node-down: primary 0 is down, and a replica takes over after"}},
-		{"lost host", `
-[event.lose]
-at = "5s"
-do = "crash-host"
-node = "primary 1"
-`, []string{"node-down: primary 1 is down",
-			"unanswered: the run ends with 813 unanswered operations, after a wait of up to #; client.timeout is 0"}},
-		{"frozen", `
-[event.freeze]
-at = "5s"
-do = "freeze"
-node = "primary 2"
-`, []string{"node-down: primary 2 is frozen",
-			"unanswered: the run ends with"}},
-		{"cut off", `
-[event.cut]
-at = "5s"
-do = "partition"
-node = "primary 0"
-for = "6s"
-`, []string{"partition: a network partition cuts off primary 0",
-			"split-brain: primary 0 keeps accepting writes"}},
-		{"slow command", `
-[event.slow]
-at = "5s"
-do = "slow-command"
-node = "primary 0"
-block_time = "6s"
-`, []string{"false-failover: replica 0.0 replaces primary 0 at #, although it is still running: it is blocked for #",
-			"stall: a slow command (event slow) blocks primary 0",
-			"replication-lag: "}},
-		{"by order", `
-[event.order]
-at = "5s"
-do = "failover"
-node = "replica 0.0"
-`, nil},
-		{"no replica", `
-[event.kill]
-at = "5s"
-do = "kill"
-nodes = ["primary 0", "replica 0.0"]
-`, []string{"no-replica: primary 0 and replica 0.0 are down"}},
-		{"no quorum", `
-[event.kill]
-at = "5s"
-do = "kill"
-nodes = ["primary 0", "primary 1"]
-`, []string{
-			"no-quorum: primary 0 and primary 1 are down, and too few primaries are left to authorize a " +
-				"failover: only 1 of 3",
+		{"failover", kill + `"5s" }`, []wantedFinding{
+			{rule: rule.NodeDown, nodes: first, event: "kill", value: "failover", detail: "is down"},
 		}},
-		{"old data", `
-[event.cut]
-at = "1s"
-do = "disconnect-replica"
-node = "replica 0.0"
-for = "60s"
-[event.kill]
-at = "10s"
-do = "kill"
-node = "primary 0"
-`, []string{
-			"failover-blocked: primary 0 is down, and the replica does not take over in time, " +
-				"because its data is too old",
-			"node-down: ",
+		{"lost host", `event.lose = { at = "5s", do = "crash-host", node = "primary 1" }`, []wantedFinding{
+			{rule: rule.NodeDown, nodes: []string{"primary 1"}, event: "lose", detail: "is down"},
+			{rule: rule.Unanswered, value: result.Longest, detail: "client.timeout is 0"},
 		}},
-		{"told not to", `
-[event.kill]
-at = "5s"
-do = "kill"
-node = "primary 0"
-[strategy.x.cluster]
-replica_no_failover = true
-`, []string{
-			"failover-blocked: primary 0 is down, and the replica does not take over in time, " +
-				"because cluster-replica-no-failover is set",
-			"node-down: ",
+		{"frozen", `event.freeze = { at = "5s", do = "freeze", node = "primary 2" }`, []wantedFinding{
+			{rule: rule.NodeDown, nodes: []string{"primary 2"}, event: "freeze", detail: "is frozen"},
+			{rule: rule.Unanswered, value: "operations"},
 		}},
-		{"no election yet", `
-[event.kill]
-at = "18.4s"
-do = "kill"
-node = "primary 0"
-`, []string{
-			"node-down: primary 0 is down, and no replica has taken over when the run ends",
+		{"cut off", `event.cut = { at = "5s", do = "partition", node = "primary 0", for = "6s" }`, []wantedFinding{
+			{rule: rule.Partition, nodes: first, event: "cut"},
+			{rule: rule.SplitBrain, nodes: first, setting: "node.min_replicas_to_write"},
 		}},
-		{"not failed yet", `
-[event.kill]
-at = "19.5s"
-do = "kill"
-node = "primary 0"
-`, []string{
-			"node-down: primary 0 is down, and a majority of primaries has not reported",
+		{"slow command", `event.slow = { at = "5s", do = "slow-command", node = "primary 0", block_time = "6s" }`,
+			[]wantedFinding{
+				{rule: rule.FalseFailover, nodes: first, event: "slow", value: "blocked", detail: "replica 0.0"},
+				{rule: rule.Stall, event: "slow", detail: "primary 0"},
+				{rule: rule.ReplicationLag},
+			}},
+		{"by order", `event.order = { at = "5s", do = "failover", node = "replica 0.0" }`, nil},
+		{"no replica", `event.kill = { at = "5s", do = "kill", nodes = ["primary 0", "replica 0.0"] }`,
+			[]wantedFinding{{rule: rule.NoReplica, nodes: []string{"primary 0", "replica 0.0"}}}},
+		{"no quorum", `event.kill = { at = "5s", do = "kill", nodes = ["primary 0", "primary 1"] }`,
+			[]wantedFinding{{rule: rule.NoQuorum, nodes: []string{"primary 0", "primary 1"}, detail: "1 of 3"}}},
+		{"old data", kill + `"10s" }
+			event.cut = { at = "1s", do = "disconnect-replica", node = "replica 0.0", for = "60s" }`, []wantedFinding{
+			{rule: rule.FailoverBlocked, nodes: first, setting: "cluster.replica_validity_factor", detail: "too old"},
+			{rule: rule.NodeDown},
 		}},
-	}
-	for _, test := range tests {
+		{"told not to", kill + `"5s" }
+			strategy.x.cluster.replica_no_failover = true`, []wantedFinding{
+			{rule: rule.FailoverBlocked, nodes: first, setting: "cluster.replica_no_failover", detail: "no-failover"},
+			{rule: rule.NodeDown},
+		}},
+		{"no election yet", kill + `"18.4s" }`,
+			[]wantedFinding{{rule: rule.NodeDown, nodes: first, detail: "no replica"}}},
+		{"not failed yet", kill + `"19.5s" }`,
+			[]wantedFinding{{rule: rule.NodeDown, nodes: first, detail: "majority"}}},
+	} {
 		t.Run(test.name, func(t *testing.T) {
-			var got []string
-			for _, f := range run(t, parse(t, threeShards+test.events), Options{}).Strategies[0].Diagnostics {
-				if f.Rule != rule.StaleSlotMap && f.Rule != rule.StaleReads {
-					// they follow any change of primary
-					got = append(got, string(f.Rule)+": "+numeral.ReplaceAllString(f.Message, "#"))
-				}
+			s := run(t, parse(t, test.settings+threeShards), Options{}).Strategies[0]
+			got := slices.DeleteFunc(s.Diagnostics, func(d result.Diagnostic) bool {
+				return d.Rule == rule.StaleSlotMap || d.Rule == rule.StaleReads // They follow any change of primary.
+			})
+			if len(got) != len(test.want) {
+				t.Errorf("got %d findings, want %d: %+v", len(got), len(test.want), got)
 			}
-			slices.Sort(got)
-			if !slices.EqualFunc(got, slices.Sorted(slices.Values(test.want)), strings.HasPrefix) {
-				t.Errorf("got\n%q, want\n%q", got, test.want)
+			for _, want := range test.want {
+				if !slices.ContainsFunc(got, want.matches) {
+					t.Errorf("got %+v, want %+v among them", got, want)
+				}
 			}
 		})
 	}

@@ -1,9 +1,11 @@
 package experiment
 
 import (
+	"math"
 	"slices"
 	"testing"
 
+	"hotslot/internal/rule"
 	"hotslot/result"
 )
 
@@ -12,13 +14,15 @@ import (
 func TestFindings(t *testing.T) {
 	const coldPools = "cold_start = true\nconnections = 2\npool.connect_timeout = \"1s\""
 	const (
-		even   = "keys = \"product:%d\"\ncount = 20000\n"
-		short  = "duration = \"500ms\"\nwarmup = \"0s\"\n[cluster]\n"
-		quiet  = short + "gossip = false\nprimaries = 6\n[workload.w]\nkind = \"keys\"\n"
+		even  = "keys = \"product:%d\"\ncount = 20000\n"
+		short = "duration = \"500ms\"\nwarmup = \"0s\"\n[cluster]\n"
+		quiet = short + "gossip = false\nprimaries = 6\n[workload.w]\nkind = \"keys\"\n"
+		busy  = "duration = \"50ms\"\nwarmup = \"0s\"\n[cluster]\ngossip = false\nprimaries = 6\n" +
+			"[workload.w]\nkind = \"keys\"\n" // for workers that saturate a node
 		batch  = short + "gossip = false\n[workload.w]\nkind = \"batch\"\nrate = \"500/s\"\n"
 		memory = short + "primaries = 1\n[workload.w]\nkind = \"keys\"\nmix = { set = 1 }\nrate = \"10k/s\"\n" + even
 	)
-	const dies = `duration = "14s"
+	const dies = `duration = "8s"
 warmup = "0s"
 client.read_from = "replica"
 cluster = { primaries = 6, replicas = 1, node_timeout = "1s" }
@@ -39,9 +43,9 @@ kind = "keys"
 			"mix = { set = 1 }\n[workload.v]\nkind = \"keys\"\nrate = \"4k/s\"\nmix = { get = 1 }\n" + even},
 		{"too-few-replicas", "replica 0.0", dies + even + "rate = \"200/s\"\nmix = { set = 1 }\nwait_replicas = 1"},
 		{"too-few-replicas", "", dies + even + "rate = \"200/s\"\nmix = { set = 1 }"},
-		{"cpu-imbalance", "primary 3", quiet + "keys = [\"item:8\"]\nworkers = 100"},
-		{"cpu-imbalance", "", quiet + even + "workers = 2000"}, // all nodes are busy
-		{"hot-slot", "slot 8914", quiet + "keys = [\"item:8\"]\nworkers = 100"},
+		{"cpu-imbalance", "primary 3", busy + "keys = [\"item:8\"]\nworkers = 100"},
+		{"cpu-imbalance", "", busy + even + "workers = 2000"}, // all nodes are busy
+		{"hot-slot", "slot 8914", busy + "keys = [\"item:8\"]\nworkers = 100"},
 		{"hot-key", "item:8", quiet + "keys = [\"item:8\"]\nrate = \"5k/s\""},
 		{"hot-key", "", quiet + "keys = \"{item}:%d\"\ncount = 10\nrate = \"20k/s\""}, // a hot slot, but no hot key
 		{"oversized-slot", "slot 4129", quiet + even +
@@ -112,12 +116,11 @@ count = 20000
 rate = "6k/s"
 mix = { get = 1 }
 `), Options{})
-	i := slices.IndexFunc(r.Strategies[0].Diagnostics, func(f result.Diagnostic) bool { return f.Rule == "hot-slot" })
-	if i < 0 {
-		t.Fatalf("no hot slot in %+v", r.Strategies[0].Diagnostics)
-	}
-	const want = "slot 8914 receives 91% of the commands in the shard of primary 3"
-	if got := r.Strategies[0].Diagnostics[i].Message; got != want {
-		t.Errorf("%q, want %q", got, want)
+	// The shard also has a sixth of the other keys, so the share is 10k/(10k+1k).
+	d := r.Strategies[0].Diagnostic(result.Info, rule.HotSlot)
+	if d.Name(result.SlotRef) != "slot 8914" || d.Name(result.NodeRef) != "primary 3" ||
+		math.Abs(d.Values["command_share"]-10.0/11) > 0.005 {
+
+		t.Errorf("got %+v, want slot 8914 with 91%% of the commands in the shard of primary 3", d)
 	}
 }

@@ -2,9 +2,9 @@ package experiment
 
 import (
 	"slices"
-	"strings"
 	"testing"
 
+	"hotslot/internal/rule"
 	"hotslot/result"
 )
 
@@ -60,18 +60,17 @@ grows = ["machines == 7", "findings{rule: missed-event} == 3"] # grow begins, bu
 			t.Errorf("%s: %s: %+v", th.Strategy, th.Expr, th.Value)
 		}
 	}
-	for _, text := range []string{
-		"event grow never happened: its condition was never met",
-		"event back never happened: it was scheduled after the end of the run",
-		`event repair never happened: it was waiting for "migration-failed", which never occurred`,
+	// Only the message has the reason.
+	for i, reasons := range []map[string]string{
+		{"grow": "never happened: its condition", "back": "after the end", "repair": `"migration-failed"`},
+		{"grow": "did not finish"},
 	} {
-		if !slices.ContainsFunc(r.Strategies[0].Diagnostics,
-			func(f result.Diagnostic) bool { return f.Message == text }) {
-			t.Errorf("no finding has the text %q: %+v", text, r.Strategies[0].Diagnostics)
+		s := &r.Strategies[i]
+		for event, reason := range reasons {
+			want := wantedFinding{rule: rule.MissedEvent, event: event, detail: reason}
+			if !slices.ContainsFunc(s.Diagnostics, want.matches) {
+				t.Errorf("%s: got %+v, want %+v among them", s.Name, s.Diagnostics, want)
+			}
 		}
-	}
-	unfinished := func(f result.Diagnostic) bool { return strings.HasPrefix(f.Message, "event grow did not finish") }
-	if findings := r.Strategies[1].Diagnostics; !slices.ContainsFunc(findings, unfinished) {
-		t.Errorf("the scale-out is not reported as unfinished: %+v", findings)
 	}
 }

@@ -6,16 +6,14 @@ import (
 	"strings"
 	"testing"
 
-	"hotslot/internal/testutil/tier"
 	"hotslot/result"
 	"hotslot/sim/cluster"
 )
 
 // A strategy that exceeds the simulator's limits does not affect the others' results.
 func TestOverrunOfOneStrategy(t *testing.T) {
-	tier.Slow(t)
 	e := &experiment{
-		scenario: parse(t, small),
+		scenario: parse(t, light),
 		overruns: overruns{byStrategy: map[int]*RunError{}},
 	}
 	if err := e.prepare(t.Context()); err != nil {
@@ -40,7 +38,7 @@ func TestOverrunOfOneStrategy(t *testing.T) {
 	if !errors.Is(err, cluster.ErrTooLarge) || !strings.HasPrefix(err.Error(), "strategy split, seed 2: ") {
 		t.Errorf("got error %v", err)
 	}
-	got, want := e.result(false), run(t, parse(t, small), Options{})
+	got, want := e.result(false), run(t, parse(t, light), Options{})
 	if len(got.Seeds) != 3 || len(got.Strategies) != 3 || got.Strategies[2].Name != "any" ||
 		got.Strategies[2].Fingerprint != want.Strategies[3].Fingerprint {
 		t.Errorf("the others: %+v", got.Strategies)

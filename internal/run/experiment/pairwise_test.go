@@ -284,26 +284,66 @@ func (m *mechanism) check(t *testing.T, s server, deployment string) {
 	}
 }
 
-// TestPairwise checks the effect of every mechanism on every version family in each of its
-// threading modes. In the quick tier, the deployments rotate so that each one meets every
-// mechanism and every server. The slow tier runs all combinations.
-func TestPairwise(t *testing.T) {
-	met := map[string]bool{}
-	for i, m := range mechanisms {
+// A combination is a mechanism on one server and deployment.
+type combination struct {
+	*mechanism
+	server     server
+	deployment string
+	isQuick    bool
+}
+
+// combinations returns every mechanism on every version family in each of its threading modes, with
+// two deployments each. The deployments rotate, so that each one meets every mechanism and every
+// server. The quick tier has every mechanism on a quarter of the servers.
+func combinations() (all []combination) {
+	const stride = 4
+	for i := range mechanisms {
+		m := &mechanisms[i]
 		supported := m.deployments()
 		for j, s := range servers {
 			if s.version == m.notIn {
 				continue
 			}
-			for k := range tier.Pick(t, 1, len(supported)) {
-				deployment := supported[(i+j+k)%len(supported)]
-				met[fmt.Sprint(s, deployment)] = true
-				t.Run(strings.Join([]string{m.name, s.version, s.threading, deployment}, "/"),
-					func(t *testing.T) { m.check(t, s, deployment) })
-			}
+			first := i + j/stride + j%stride
+			all = append(all,
+				combination{m, s, supported[first%len(supported)], (i+j)%stride == 0},
+				combination{m, s, supported[(first+2)%len(supported)], false})
 		}
 	}
-	if want := len(servers) * len(deployments); len(met) != want {
-		t.Errorf("%d of the %d pairs of a server and a deployment are covered", len(met), want)
+	return all
+}
+
+// checkCombinations runs the combinations of one tier.
+func checkCombinations(t *testing.T, isQuick bool) {
+	for _, c := range combinations() {
+		if c.isQuick == isQuick {
+			t.Run(strings.Join([]string{c.name, c.server.version, c.server.threading, c.deployment}, "/"),
+				func(t *testing.T) { c.check(t, c.server, c.deployment) })
+		}
+	}
+}
+
+func TestPairwiseSample(t *testing.T) { checkCombinations(t, true) }
+
+func TestPairwise(t *testing.T) {
+	tier.Slow(t)
+	checkCombinations(t, false)
+}
+
+func TestCombinationsCoverAllPairs(t *testing.T) {
+	ofServers, ofMechanisms := map[string]bool{}, map[string]bool{}
+	for _, c := range combinations() {
+		ofServers[fmt.Sprint(c.server, c.deployment)] = true
+		ofMechanisms[c.name+c.deployment] = true
+	}
+	if want := len(servers) * len(deployments); len(ofServers) != want {
+		t.Errorf("%d of the %d pairs of a server and a deployment are covered", len(ofServers), want)
+	}
+	for _, m := range mechanisms {
+		for _, deployment := range m.deployments() {
+			if !ofMechanisms[m.name+deployment] {
+				t.Errorf("%s never runs in the deployment %s", m.name, deployment)
+			}
+		}
 	}
 }

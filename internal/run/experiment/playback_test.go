@@ -46,11 +46,11 @@ warmup   = "0s"
 [cluster]
 primaries = 1
 [node]
-costs = "round-100k"
+costs = { profile = "round-100k", speed = 0.25 }
 [workload.hot]
 kind = "counter"
 key  = "hot"
-rate = "110k/s"`)
+rate = "27500/s"`)
 	queue := s.Playback.Queues[0]
 	grown := (s.Offered - s.Nodes[0].Commands) * 2
 	if first, last := queue[1], queue[len(queue)-1]; last < 0.9*grown || last > 1.1*grown || first > last/10 {
@@ -87,15 +87,15 @@ warmup   = "0s"
 [cluster]
 primaries = 2
 [node]
-costs = "round-100k"
+costs = { profile = "round-100k", speed = 0.25 }
 [workload.hot]
 kind = "counter"
 key  = "hot"
-rate = "110k/s"
+rate = "27500/s"
 [workload.users]
 kind = "keys"
 keys = "user:%d"
-rate = "10k/s"
+rate = "2500/s"
 [event.kill]
 at   = "1s"
 do   = "kill"
@@ -106,7 +106,7 @@ node = "primary 0"`)
 	}
 	second := int(1 / s.Series.Bucket)
 	queue, p99 := s.Playback.Queues[0], s.Playback.P99
-	if first, last := queue[1], queue[second-1]; first > last/10 || last < 8000 {
+	if first, last := queue[1], queue[second-1]; first > last/10 || last < 2000 {
 		t.Errorf("the queue grows from %v to %v until the node dies", first, last)
 	}
 	for i, now := range p99 {
@@ -214,10 +214,10 @@ func TestSeriesDuringLongCycle(t *testing.T) {
 	s := withPlayback(t, `
 duration   = "1.5s"
 warmup     = "0s"
-node       = { costs = "round-100k" }
-workload.a = { kind = "keys", keys = ["{a}1", "{a}2", "{a}3", "b"], rate = "180k/s" }`)
+node       = { costs = { profile = "round-100k", speed = 0.25 } }
+workload.a = { kind = "keys", keys = ["{a}1", "{a}2", "{a}3", "b"], rate = "45k/s" }`)
 	for b := len(s.Series.P99) / 3; b < len(s.Series.P99); b++ {
-		if served := s.Series.Throughput[b]; math.Abs(served/145e3-1) > 0.2 || s.Series.P99[b] < 100e3 {
+		if served := s.Series.Throughput[b]; math.Abs(served/(25e3+45e3/4)-1) > 0.2 || s.Series.P99[b] < 100e3 {
 			t.Errorf("bucket %d: %.0f/s, P99 %.0f µs", b, served, s.Series.P99[b])
 		}
 	}

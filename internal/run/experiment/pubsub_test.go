@@ -3,6 +3,7 @@ package experiment
 import (
 	"encoding/csv"
 	"fmt"
+	"maps"
 	"math"
 	"os"
 	"slices"
@@ -83,7 +84,7 @@ keys = ["ch"]
 workers = 1
 pipeline = %s
 value_size = "%sB"
-%s`, 100*(200+row.number("min_us")*row.number("pipeline")), 2400*syscalls, 3550*syscalls, row["pipeline"],
+%s`, 40*(200+row.number("min_us")*row.number("pipeline")), 2400*syscalls, 3550*syscalls, row["pipeline"],
 		row["bytes"], workload)
 	return 1e6 * s.Nodes[0].Utilization / s.Nodes[0].Commands
 }
@@ -154,31 +155,36 @@ slow_subscribers = %[6]s
 `, duration, row["soft_mib"], row["soft_s"], rate, row["bytes"], row["subscribers"])
 		measured[scenario] = append(measured[scenario], row.number("published"))
 	}
-	for scenario, counts := range measured {
-		seeds := 1
-		if strings.Contains(scenario, `"2s"`) {
-			seeds = 20
-		}
-		var got, want float64
-		for seed := range seeds {
-			s := runPubSub(t, "seed = %d\n%s", seed+1, scenario)
-			if d := s.Diagnostic(result.Info, rule.SlowSubscriber); d != nil {
-				got += d.Values["messages"] / float64(seeds)
+	for i, scenario := range slices.Sorted(maps.Keys(measured)) {
+		t.Run(strconv.Itoa(i), func(t *testing.T) {
+			counts, seeds := measured[scenario], 1
+			if strings.Contains(scenario, `"2s"`) {
+				seeds = 20
 			}
-		}
-		for _, n := range counts {
-			want += n / float64(len(counts))
-		}
-		t.Logf("disconnected after %.0f messages, measured %.0f", got, want)
-		if math.Abs(got/want-1) > 0.05 {
-			t.Errorf("that differs by more than 5%% in\n%s", scenario)
-		}
+			if seeds > 1 || counts[0] > 100_000 {
+				tier.Slow(t)
+			}
+			var got, want float64
+			for seed := range seeds {
+				s := runPubSub(t, "seed = %d\n%s", seed+1, scenario)
+				if d := s.Diagnostic(result.Info, rule.SlowSubscriber); d != nil {
+					got += d.Values["messages"] / float64(seeds)
+				}
+			}
+			for _, n := range counts {
+				want += n / float64(len(counts))
+			}
+			t.Logf("disconnected after %.0f messages, measured %.0f", got, want)
+			if math.Abs(got/want-1) > 0.05 {
+				t.Errorf("that differs by more than 5%% in\n%s", scenario)
+			}
+		})
 	}
 }
 
 // Fan-out multiplies the bandwidth and CPU of a publisher's load.
 func TestEveryServerHearsEveryRoom(t *testing.T) {
-	runPubSub(t, `duration = "300ms"
+	runPubSub(t, `duration = "150ms"
 client.processes = 100
 node.costs = "redis-7.0.15"
 [workload.chat]

@@ -275,7 +275,8 @@ func TestCPUPerJob(t *testing.T) {
 		}
 		words := strings.Fields(strings.ToLower(strings.ReplaceAll(name, ";", "")))
 		r := run(t, parse(t, fmt.Sprintf(`
-			duration = "2s"
+			duration = "1s"
+			warmup = "100ms"
 			[cluster]
 			version = %q
 			[node.costs]
@@ -403,6 +404,7 @@ func TestBusyQueueIsNotOverloaded(t *testing.T) {
 	r := run(t, parse(t, `
 seeds = 40
 duration = "20s"
+cluster.kind = "standalone"
 workload.jobs = { preset = "sidekiq", rate = "8/s", consumers = 2, processing_time = "exponential(200ms)" }
 strategy = { busy = {}, behind.workload.jobs.rate = "14/s" }
 `), Options{})

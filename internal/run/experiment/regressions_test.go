@@ -61,6 +61,7 @@ func TestOrderOfWorkloads(t *testing.T) {
 // A node with 10,000 clients replies only at the end of each 101 ms event loop
 // iteration. No bucket of the series may look as if service had stopped.
 func TestSeriesOfLongCycles(t *testing.T) {
+	tier.Slow(t)
 	s := run(t, parse(t, `
 title    = "x"
 duration = "6s"

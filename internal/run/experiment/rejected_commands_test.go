@@ -4,12 +4,14 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"hotslot/sim/wire"
 )
 
 // Commands that a node rejects appear in the timeline with the error text of Redis
 // 7.0.15.
 func TestRejectedCommands(t *testing.T) {
-	s := run(t, parse(t, `
+	r := run(t, parse(t, `
 title = "x"
 duration = "12s"
 warmup = "0s"
@@ -61,11 +63,12 @@ node = "replica 0.0"
 at = "10s"
 do = "takeover"
 node = "primary 0"
-`), Options{}).Strategies[0]
+`), Options{})
 	var got []string
-	for _, step := range s.Timeline {
-		if text, is := strings.CutPrefix(step.Text, "rejects a command: "); is {
-			got = append(got, step.Node+": "+text)
+	for _, step := range r.Strategies[0].Timeline {
+		if step.Kind == wire.EventRefused.String() {
+			_, reply, _ := strings.Cut(step.Text, ": ")
+			got = append(got, step.Node+": "+reply)
 		}
 	}
 	want := []string{

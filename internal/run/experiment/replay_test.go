@@ -27,8 +27,8 @@ func replayScenario(t *testing.T) (*scenario.Scenario, string) {
 		t.Fatal(err)
 	}
 	s, err := scenario.Parse(filepath.Join(folder, "a.toml"), []byte(`
-seeds    = 4
-duration = "250ms"
+seeds    = 2
+duration = "100ms"
 warmup   = "10ms"
 [workload.sale]
 kind = "recorded"

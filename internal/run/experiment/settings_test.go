@@ -65,8 +65,18 @@ func TestSettingPredictions(t *testing.T) {
 // apply, it is rejected or reported.
 func TestNoSettingIsIgnored(t *testing.T) {
 	tier.Slow(t)
+	checkSettingCases(t, false)
+}
+
+func TestSampleOfSettings(t *testing.T) { checkSettingCases(t, true) }
+
+// checkSettingCases runs the cases of one tier. The quick tier has one in 20.
+func checkSettingCases(t *testing.T, isQuick bool) {
 	cases, _ := readSettingCases(t)
-	for _, c := range cases {
+	for i, c := range cases {
+		if (i%20 == 0) != isQuick {
+			continue
+		}
 		t.Run(fmt.Sprintf("%s/%s", c.base, c.path), func(t *testing.T) {
 			t.Parallel()
 			if err := c.check(t); err != nil {
@@ -84,25 +94,55 @@ func TestUnusedSettingNotesAreTrue(t *testing.T) {
 		t.Run(base.base, func(t *testing.T) {
 			t.Parallel()
 			tried := map[string]bool{}
+			var unused []settingCase
 			for _, c := range cases {
-				if c.before, c.unused = base.before, true; tried[c.path] || strings.HasPrefix(c.path, "event.") {
+				if tried[c.path] || strings.HasPrefix(c.path, "event.") {
 					continue
 				}
 				tried[c.path] = true
-				if s, err := parseSettings(c.after()); err != nil || !reportsUnused(s, c.path) {
-					continue
-				}
-				if err := c.check(t); err != nil {
-					t.Errorf("%s = %s: %v", c.path, c.value, err)
+				c.before, c.unused = base.before, true
+				if s, err := parseSettings(c.after()); err == nil && reportsUnused(s, c.path) {
+					unused = append(unused, c)
 				}
 			}
+			checkUnused(t, unused)
 		})
 	}
 }
 
+// checkUnused checks cases with the same base scenario, none of which may have an effect. To save runs, it makes
+// all changes at once. If that shows anything, it checks each half, because settings can also enable each other.
+func checkUnused(t *testing.T, cases []settingCase) {
+	switch {
+	case len(cases) == 1:
+		if err := cases[0].check(t); err != nil {
+			t.Errorf("%s = %s: %v", cases[0].path, cases[0].value, err)
+		}
+	case len(cases) > 1 && !areUnusedTogether(t, cases):
+		checkUnused(t, cases[:len(cases)/2])
+		checkUnused(t, cases[len(cases)/2:])
+	}
+}
+
+// areUnusedTogether reports whether the base scenario of the cases has the same outcome with all of their changes.
+func areUnusedTogether(t *testing.T, cases []settingCase) bool {
+	pairs := slices.Clone(cases[0].before)
+	for _, c := range cases {
+		pairs = append(pairs, c.path+"="+c.value)
+	}
+	changed, err := parseSettings(pairs)
+	if err != nil {
+		return false
+	}
+	before, errBefore := baselineOutcome(t, cases[0].before)
+	after, errAfter := simulatedOutcome(t, changed)
+	return errBefore == nil && errAfter == nil && before == after
+}
+
 // check returns an error if the change does not have the expected effect.
 func (c *settingCase) check(t *testing.T) error {
-	if _, err := parseSettings(c.before); c.unused && err != nil {
+	before, err := baselineOutcome(t, c.before)
+	if err != nil {
 		return fmt.Errorf("before the change: %w", err)
 	}
 	changed, err := parseSettings(c.after())
@@ -114,22 +154,23 @@ func (c *settingCase) check(t *testing.T) error {
 	case c.unused != reportsUnused(changed, c.path):
 		return fmt.Errorf("reported as unused: %v, want %v; notes: %q", !c.unused, c.unused, changed.Notes())
 	}
-	baseline, _ := baselineOutcomes.LoadOrStore(strings.Join(c.before, "\n"), sync.OnceValues(func() (string, error) {
-		s, err := parseSettings(c.before)
-		if err != nil {
-			return "", err
-		}
-		return simulatedOutcome(t, s)
-	}))
-	before, err := baseline.(func() (string, error))()
-	if err != nil {
-		return fmt.Errorf("before the change: %w", err)
-	}
 	after, err := simulatedOutcome(t, changed)
 	if err == nil && c.unused != (before == after) {
 		err = fmt.Errorf("outcome changed: %v, want %v", c.unused, !c.unused)
 	}
 	return err
+}
+
+// baselineOutcome returns the outcome of the scenario that consists of the given path=value pairs.
+func baselineOutcome(t *testing.T, pairs []string) (string, error) {
+	outcome, _ := baselineOutcomes.LoadOrStore(strings.Join(pairs, "\n"), sync.OnceValues(func() (string, error) {
+		s, err := parseSettings(pairs)
+		if err != nil {
+			return "", err
+		}
+		return simulatedOutcome(t, s)
+	}))
+	return outcome.(func() (string, error))()
 }
 
 // baselineOutcomes memoizes the outcomes of scenarios before a change.

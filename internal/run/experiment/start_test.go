@@ -3,6 +3,7 @@ package experiment
 import (
 	"fmt"
 	"math"
+	"strconv"
 	"strings"
 	"testing"
 
@@ -62,7 +63,7 @@ func TestStartResemblesALongRun(t *testing.T) {
 	const zipf = `count = 10_000; popularity = "zipf(0.9)"; rate = "2k/s"; `
 	const mixed = zipf + `mix = { get = 0.95, set = 0.05 }`
 	const full = `node.maxmemory = "1MB"; node.maxmemory_policy = "allkeys-lru"; `
-	for _, test := range []struct {
+	for i, test := range []struct {
 		settings, workload string
 		metrics            []string
 	}{
@@ -91,25 +92,30 @@ func TestStartResemblesALongRun(t *testing.T) {
 		{`node.costs.save_config = "20ms"; cluster = { primaries = 12, replicas = 1 }`, mixed, []string{p99}},
 		{`client = { processes = 2000, read_from = "nearest" }; cluster.replicas = 2`, mixed, []string{p99}},
 	} {
-		slo := `slo = ["` + strings.Join(test.metrics, `", "`) + `"]; ` +
-			`node.costs.pause_rate = 0; node.costs.slow_share = 0; `
-		if !strings.Contains(test.settings, "processes") {
-			slo += "client.processes = 3; "
-		}
-		after := func(warmup string) *result.Strategy {
-			settings := fmt.Sprintf(`%swarmup = %q; duration = "2s"; %s`, slo, warmup, test.settings)
-			return runStart(t, settings, test.workload)
-		}
-		start, later := after("0s"), after("20s")
-		for i, metric := range test.metrics {
-			got, want := start.SLO.Thresholds[i].Value, later.SLO.Thresholds[i].Value
-			if math.Abs(float64(got/want)-1) > 0.1 {
-				t.Errorf("%s: %s is %.3g at the start, and %.3g later", test.settings, metric, got, want)
+		t.Run(strconv.Itoa(i), func(t *testing.T) {
+			if strings.Contains(test.settings, "seeds") {
+				tier.Slow(t)
 			}
-		}
-		if start.Unsettled != nil {
-			t.Errorf("%s: got %+v, want a settled run", test.settings, start.Unsettled)
-		}
+			slo := `slo = ["` + strings.Join(test.metrics, `", "`) + `"]; ` +
+				`node.costs.pause_rate = 0; node.costs.slow_share = 0; `
+			if !strings.Contains(test.settings, "processes") {
+				slo += "client.processes = 3; "
+			}
+			after := func(warmup string) *result.Strategy {
+				settings := fmt.Sprintf(`%swarmup = %q; duration = "2s"; %s`, slo, warmup, test.settings)
+				return runStart(t, settings, test.workload)
+			}
+			start, later := after("0s"), after("20s")
+			for i, metric := range test.metrics {
+				got, want := start.SLO.Thresholds[i].Value, later.SLO.Thresholds[i].Value
+				if math.Abs(float64(got/want)-1) > 0.1 {
+					t.Errorf("%s: %s is %.3g at the start, and %.3g later", test.settings, metric, got, want)
+				}
+			}
+			if start.Unsettled != nil {
+				t.Errorf("%s: got %+v, want a settled run", test.settings, start.Unsettled)
+			}
+		})
 	}
 }
 

@@ -1,6 +1,8 @@
 package experiment
 
 import (
+	"maps"
+	"slices"
 	"strings"
 	"testing"
 
@@ -58,7 +60,7 @@ times-out = ["unanswered == 0", "p50 == never", "p99 from 0s to 400ms < 1ms", "f
 // A third of the slots are still down when the run ends, so the outage and the latency
 // of the waiting operations are only lower bounds.
 func TestLowerBounds(t *testing.T) {
-	for expr, want := range map[string]result.Verdict{
+	want := map[string]result.Verdict{
 		"outage.longest < 10s":                        result.Inconclusive,
 		"outage.longest in [100ms, 1s] in every seed": result.Inconclusive,
 		"outage.longest < 100ms":                      result.Fail,
@@ -74,15 +76,19 @@ func TestLowerBounds(t *testing.T) {
 		"max from 0s to 400ms < 1ms":                  result.Pass,
 		"p50 < self.max":                              result.Pass,
 		"p50 > 0.00001 * self.max":                    result.Inconclusive,
-	} {
-		got := run(t, parse(t, `
+	}
+	r := run(t, parse(t, `
 duration   = "1s"
 warmup     = "0s"
 workload.w = { kind = "keys", keys = "k:%d", count = 100, rate = "1k/s" }
 event.lose = { at = "500ms", do = "crash-host", node = "primary 0" }
-assertions."*" = ["`+expr+`"]`), Options{}).Assertions[0]
-		if got.Verdict != want {
-			t.Errorf("%s: %s (%s), want %s", expr, got.Verdict, got.Reason, want)
+assertions."*" = ["`+strings.Join(slices.Sorted(maps.Keys(want)), `", "`)+`"]`), Options{})
+	if len(r.Assertions) != len(want) {
+		t.Fatalf("%d thresholds were evaluated, want %d", len(r.Assertions), len(want))
+	}
+	for _, got := range r.Assertions {
+		if got.Verdict != want[got.Expr] {
+			t.Errorf("%s: %s (%s), want %s", got.Expr, got.Verdict, got.Reason, want[got.Expr])
 		}
 	}
 }
@@ -92,11 +98,11 @@ func TestOverloadIsNotAnError(t *testing.T) {
 	checkThresholds(t, `
 duration = "1s"
 [node]
-costs = "round-100k"
+costs = { profile = "round-100k", speed = 0.1 }
 [workload.w]
 kind = "counter"
 key  = "k"
-rate = "200k/s"
+rate = "20k/s"
 [assertions]
 "*" = ["overloaded == 1", "unanswered == 0", "errors.rate == 0"]
 `)
