@@ -167,20 +167,20 @@ counts = { zrevrange = 10 }
 
 // A stream keeps acknowledged entries until they are trimmed or deleted.
 func TestStreamGrowsUntilTrimmed(t *testing.T) {
-	runCommands(t, `duration = "20s"
+	runCommands(t, `duration = "4s"
 node.maxmemory = "4MB"
 [workload.tasks]
 kind = "keys"
 keys = ["tasks"]
-value_size = "250B"
+value_size = "1KB"
 rate = "3k/s"
 mix = { xadd = 0.34, xreadgroup = 0.33, xack = 0.33 }
 [strategy.untrimmed]
 [strategy.maxlen]
-workload.tasks.max_length = 1000
+workload.tasks.max_length = 280
 [strategy.xtrim.workload.tasks]
 mix = { xadd = 0.34, xreadgroup = 0.33, xack = 0.32, xtrim = 0.01 }
-counts = { xtrim = 1000 }
+counts = { xtrim = 250 }
 [assertions]
 untrimmed = ["memory.max > 2.5MB", "findings{rule: out-of-memory} >= 1"]
 maxlen = ["memory.max > 250KB", "memory.max < 400KB", "errors.count == 0"]

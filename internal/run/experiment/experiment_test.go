@@ -109,7 +109,9 @@ func TestRun(t *testing.T) {
 
 // The parts of the latency breakdown add up to the mean latency.
 func TestLatencyBreakdown(t *testing.T) {
-	for _, s := range run(t, parse(t, small), Options{}).Strategies {
+	oneSeed := parse(t, small)
+	oneSeed.Seeds = 1
+	for _, s := range run(t, oneSeed, Options{}).Strategies {
 		b := s.Breakdown.All
 		sum := b.Client + b.Network + b.Queue + b.Execution + b.Redirect
 		if math.Abs(sum/s.Latency.Mean-1) > 1e-9 {

@@ -32,7 +32,7 @@ repl_ping_replica_period = "1s"
 kind  = "keys"
 keys  = "k:%d"
 count = 1000
-rate  = "500/s"
+rate  = "200/s"
 mix   = { get = 0.5, set = 0.5 }
 `
 

@@ -401,15 +401,17 @@ func TestXReadThroughSentinelFailover(t *testing.T) {
 
 // Busy consumers often end a run with some waiting jobs, but only those that cannot keep up are overloaded.
 func TestBusyQueueIsNotOverloaded(t *testing.T) {
-	r := run(t, parse(t, `
-seeds = 40
+	s := parse(t, `
 duration = "20s"
 cluster.kind = "standalone"
 workload.jobs = { preset = "sidekiq", rate = "8/s", consumers = 2, processing_time = "exponential(200ms)" }
 strategy = { busy = {}, behind.workload.jobs.rate = "14/s" }
-`), Options{})
+`)
+	s.Seeds = tier.Pick(t, 10, 40)
+	r := run(t, s, Options{})
 	busy, behind := r.Strategy("busy").OverloadedSeeds, r.Strategy("behind").OverloadedSeeds
-	if busy > 2 || behind < 40 {
-		t.Errorf("of 40 runs, %d are overloaded at 80%% of the consumers' capacity and %d at 140%%", busy, behind)
+	if busy > s.Seeds/20 || behind < s.Seeds {
+		t.Errorf("of %d runs, %d are overloaded at 80%% of the consumers' capacity and %d at 140%%",
+			s.Seeds, busy, behind)
 	}
 }

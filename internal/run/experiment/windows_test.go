@@ -110,6 +110,7 @@ baseline = ["throughput %s > 0"]
 // Windowed thresholds move bucket boundaries and can cause a run to be repeated, but do
 // not change the whole-run results.
 func TestWindowsChangeNothing(t *testing.T) {
+	tier.Slow(t)
 	const scenario = `
 duration = "12s"
 cluster  = { replicas = 1, node_timeout = "2s" }
