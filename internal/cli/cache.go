@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"sync"
 
 	"hotslot/internal/run/experiment"
 	"hotslot/internal/system/outdir"
@@ -33,18 +34,27 @@ func (m *Main) openCache(dir string) (*experiment.Cache, error) {
 	if err := outdir.CheckWritable(dir); err != nil {
 		return nil, fmt.Errorf("cannot use the cache: %w", err)
 	}
-	program, err := os.Executable()
+	program, err := executableHash()
 	if err != nil {
 		return nil, err
 	}
+	return &experiment.Cache{Dir: dir, Program: program}, nil
+}
+
+// executableHash returns a hash of the running program. It reads the file only once.
+var executableHash = sync.OnceValues(func() (string, error) {
+	program, err := os.Executable()
+	if err != nil {
+		return "", err
+	}
 	file, err := os.Open(program)
 	if err != nil {
-		return nil, err
+		return "", err
 	}
 	defer file.Close()
 	sum := sha256.New()
 	if _, err := io.Copy(sum, file); err != nil {
-		return nil, err
+		return "", err
 	}
-	return &experiment.Cache{Dir: dir, Program: hex.EncodeToString(sum.Sum(nil))}, nil
-}
+	return hex.EncodeToString(sum.Sum(nil)), nil
+})
