@@ -176,3 +176,40 @@ func TestCapacityCostHeading(t *testing.T) {
 		}
 	}
 }
+
+func TestCapacityReport(t *testing.T) {
+	cpu := result.Condition{Expr: "node.utilization.max <= 70%", Label: "CPU", IsDefault: true,
+		Quantity: result.QuantityOf(metric.NodeUtilizationMax), Op: result.AtMost, Low: 0.7}
+	c := &result.Capacity{Vary: "cluster.primaries", From: 1, To: 3, Load: 2, Currency: "$", Limits: []string{cpu.Expr},
+		Model: result.Model{Version: "redis-7.2", Primaries: 2},
+		Strategies: []result.StrategyCapacity{{
+			Name: "a", Certainty: result.Confirmed, Factor: [2]result.Number{2, 2}, RequiredValue: 1,
+			Cost:   result.CapacityCost{PricePerMonth: 2190, ExcludesTransfer: true},
+			Target: result.Target{Limits: []result.Condition{cpu}, LeftOut: []string{"throughput > 100/s"}},
+		}}}
+	wantText(t, Capacity(c), "a needs 1 primary for 2x", "1 to 3 primaries", "70%", "$2,190 + transfer",
+		"LEFT OUT a: throughput > 100/s", "!ESTIMATE")
+
+	overloaded := result.Condition{Expr: "overloaded == 0", Quantity: result.QuantityOf(metric.Overloaded),
+		Op: result.Equal}
+	c.Strategies[0] = result.StrategyCapacity{Name: "a", Certainty: result.Confirmed,
+		Limit: result.CapacityLimit{SLO: overloaded, Text: "A hot key: views"}}
+	wantText(t, Capacity(c), "no number of primaries that was tried handles 2x the current load.", "views", "!$0")
+
+	c.Vary, c.Strategies[0].Certainty = "", result.Bounded
+	c.Strategies[0].Factor[1] = result.Number(math.NaN())
+	wantText(t, Capacity(c), "ESTIMATE The answer for a is not confirmed", "cannot tell")
+}
+
+func TestObjectiveInWords(t *testing.T) {
+	for want, c := range map[string]result.Condition{
+		"hit ratio over 95%": {Label: "hit ratio", Quantity: result.QuantityOf(metric.HitRate),
+			Op: result.Greater, Low: 0.95},
+		"error rate of orders under 0.1%": {Label: "error rate of orders",
+			Quantity: result.QuantityOf(metric.ErrorsRate), Op: result.Less, Low: 0.001},
+	} {
+		if got := DescribeObjective(c); got != want {
+			t.Errorf("got %q, want %q", got, want)
+		}
+	}
+}

@@ -39,6 +39,7 @@ func TestFiguresAgreeAndAppearOnce(t *testing.T) {
 	type counts = map[string]int // how often each regular expression matches
 	const steps = `steps = [{ at = "1s", rate = "7k/s" }]`
 	const kill, harmless = `"kill"`, `"fork"` + "\nblock_time = '1ms'"
+	const baseline, declared = "[strategy.baseline]", "[strategy.baseline]\nexpect = 'miss'\n"
 	for _, test := range []struct {
 		name, file string
 		oldNew     []string
@@ -70,6 +71,28 @@ func TestFiguresAgreeAndAppearOnce(t *testing.T) {
 		{"a failing workload", "cross-slot", nil,
 			counts{`FAILING|failing workloads|CROSSSLOT errors|errors in`: 0, `% \(CROSSSLOT\)`: 1, `checkout`: 1}},
 		{"lost writes", "empty-restart", nil, counts{`LOST WRITES`: 1, `TRADE-OFFS`: 0}},
+		{"an overload", "scripts", nil, counts{`(?m)^✗  baseline .* ms and rising`: 1, `(?m)^(RESULT|✓).*rising`: 0,
+			`(?m)^Failed: the SLO is missed by baseline`: 1}},
+		{"a declared miss", "scripts", []string{baseline, declared + "[assertions]\nfaster = ['p99 < baseline']"},
+			counts{`(?m)^✗  baseline`: 1, `(?m)^1 of 2 strategies meets the SLO, as the file expects`: 1,
+				`(?i)assertion`: 0}},
+		{"a declared miss that is met", "scripts", []string{baseline, declared, "1200/s", "600/s"},
+			counts{`Remove that from baseline`: 1}},
+		{"a failed assertion", "scripts", []string{baseline, "[assertions]\nfaster = ['p99 < 1us']"},
+			counts{`(?m)^✓  faster`: 1, `(?m)^✗  faster +p99 < 1us`: 1}},
+		{"almost full CPU", "scripts", []string{"500us", "780us", `"2s"`, `"5s"`},
+			counts{`almost no headroom with faster \(CPU at 9\d%\)\.`: 1}},
+		{"the peak of a ramp", "scripts",
+			[]string{`"1200/s"`, `"100/s", ramp = { to = "930/s", from = "0s", over = "30s" }`,
+				`"2s"`, "'30s'\nwarmup = '0s'\nslo = ['p99 < 20ms']", "[strategy.faster.workload.quotes]\nscript", "#"},
+			counts{`misses the SLO on P99 latency at the peak`: 1,
+				`(?m)^✗  baseline +(8[5-9]|9[0-6])\d ops/s .* (8[5-9]|9[0-7])%`: 1}}, // 909/s ± 6% in the last 1.5 s
+		{"the default limit on one workload", "cross-slot", []string{baseline, "", "expect", "#",
+			"duration", "slo = ['errors.rate{workload: carts} < 1%']\nduration"},
+			counts{`misses the SLO on error rate of checkout: 100%`: 1}},
+		{"a crash in two strategies", "crash", nil, counts{`Primary 0 is`: 1}},
+		{"a crash without replicas", "crash", []string{"replicas = 1", "replicas = 0", baseline, ""},
+			counts{`does not recover`: 1}},
 	} {
 		t.Run(test.name, func(t *testing.T) {
 			var b strings.Builder
