@@ -9,7 +9,7 @@ import (
 )
 
 func TestSimulation(t *testing.T) {
-	s, err := hotslot.Parse("likes.toml", []byte(`title = "Likes"`+likes), "duration=100ms")
+	s, err := hotslot.Parse("likes.toml", []byte(`title = "Likes"`+likes), "duration=10ms", "warmup=0s")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -35,7 +35,7 @@ func TestSimulation(t *testing.T) {
 }
 
 func TestRunReportsProgress(t *testing.T) {
-	s, err := hotslot.Parse("likes.toml", []byte(likes), "duration=10ms", "seeds=2")
+	s, err := hotslot.Parse("likes.toml", []byte(likes), "duration=10ms", "warmup=0s", "seeds=2")
 	if err != nil {
 		t.Fatal(err)
 	}

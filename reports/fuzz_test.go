@@ -14,6 +14,7 @@ import (
 	"strings"
 	"testing"
 
+	"hotslot/internal/testutil/tier"
 	"hotslot/reports"
 	"hotslot/reports/page"
 	"hotslot/reports/plots"
@@ -23,7 +24,7 @@ import (
 // hostileText contains an injection attempt for every output format. It is long enough to
 // be wrapped.
 var hostileText = "=1+1\x1b[2J\u009b\u202e\r::error::a\n::error::b ##[error]c <img src=x> ]]> [d](e) " +
-	strings.Repeat("::error::f ", 30)
+	strings.Repeat("::error::f ", 12)
 
 // injected matches any part of hostileText that was left unescaped.
 var injected = regexp.MustCompile(`(?m)[\x00-\x08\x0b-\x1f\x7f-\x9f\x{202e}]|^\s*::error::|##\[error`)
@@ -145,8 +146,16 @@ func reread(t *testing.T, document any) (*result.Result, error) {
 }
 
 func TestHostileTextIsDefusedInEveryFormat(t *testing.T) {
+	quick := []string{"failover.json", "recorded.json"}
 	enumerated := []string{"schema", "verdict", "outcome", "problems", "severity", "kind", "where", "slot_cpu"}
-	for _, data := range savedResults(t) {
+	tier.Files(t, "testdata", "*.json", func(t *testing.T, file string) {
+		if !slices.Contains(quick, filepath.Base(file)) {
+			tier.Slow(t)
+		}
+		data, err := os.ReadFile(file)
+		if err != nil {
+			t.Fatal(err)
+		}
 		document, values := jsonValues(t, data)
 		for _, v := range values {
 			if s, ok := v.value.(string); ok && !slices.Contains(enumerated, v.key) {
@@ -159,7 +168,7 @@ func TestHostileTextIsDefusedInEveryFormat(t *testing.T) {
 		}
 		r.Dumps = []result.Dump{{Strategy: hostileText, Node: hostileText, Command: hostileText, Text: hostileText}}
 		renderEveryFormat(t, r)
-	}
+	})
 }
 
 // FuzzEditedResult replaces one value in a saved result. The result must then be

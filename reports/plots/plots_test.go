@@ -15,6 +15,7 @@ import (
 	"gonum.org/v1/plot/vg"
 
 	"hotslot/internal/metric"
+	"hotslot/internal/testutil/tier"
 	"hotslot/result"
 )
 
@@ -198,84 +199,88 @@ func TestRender(t *testing.T) {
 // TestExtremeInput combines long and hostile names, missing and extreme values,
 // 20 strategies and 250 nodes in every kind of chart.
 func TestExtremeInput(t *testing.T) {
+	t.Run("mixed", func(t *testing.T) { checkExtremeInput(t, math.Inf(1), 0, 1e-12, 250, 3e9, math.NaN(), -1) })
+	t.Run("zero", func(t *testing.T) { checkExtremeInput(t, 0) })
+	t.Run("others", func(t *testing.T) {
+		tier.Slow(t)
+		checkExtremeInput(t, math.NaN())
+		checkExtremeInput(t, 145e3, 2500)
+	})
+}
+
+// checkExtremeInput draws every kind of chart for strategies that take turns with the given values.
+func checkExtremeInput(t *testing.T, values ...float64) {
 	hostile := "</text><script>&\x00\x1b[2J\u202e\xff\uffff$x^2$\n" + strings.Repeat("W", 80)
 	hostileMetric, _ := metric.Lookup(hostile)
-	for _, values := range [][]float64{
-		{0},
-		{math.NaN()},
-		{math.Inf(1), 0, 1e-12, 250, 3e9, math.NaN(), -1},
-		{145e3, 2500},
-	} {
-		r := newResult()
-		r.Partial, r.Scenario.File = true, hostile
-		search := &result.Capacity{Scenario: r.Scenario, Limits: []string{hostile}}
-		changes := &result.Changes{After: r.Scenario}
-		advice := &result.Advice{Result: r}
-		for i := range 20 {
-			name, v, w := fmt.Sprint(hostile, i), values[i%len(values)], values[(i+1)%len(values)]
-			s := newStrategy(name, v, w)
-			s.Throughput = result.Mean{Mean: v, Low: -w, High: v + w, N: 2}
-			s.Nodes = newNodes(append(slices.Repeat([]float64{v / 1e6}, 249), 1)...)
-			s.Nodes[249].ID = hostile
-			s.Control = &result.Control{Longest: result.One(v)}
-			s.Accounting.Fault = &result.Fault{RecoveryS: v, Recovered: i%2 == 0}
-			s.Workloads = []result.Workload{{Queue: &result.Queue{WaitP99: w, Depths: []float64{v, w}}}}
-			r.Assertions = append(r.Assertions, result.Threshold{
-				Strategy:  name,
-				Condition: below(hostileMetric, nil),
-				Value:     result.Number(v),
-				Limit:     result.Number(w),
-			})
-			s.Migrations = []result.Migration{{Start: result.One(v), Duration: result.One(w)}}
-			for e := range 30 {
-				s.Control.Marks = append(s.Control.Marks, result.Mark{Name: hostile, Seconds: float64(e*e*i) / 100})
-			}
-			s.SLO.Thresholds = append(s.SLO.Thresholds, r.Assertions[i], result.Threshold{
-				Strategy:  name,
-				Condition: below(metric.P99, nil),
-				Limit:     result.Number(v),
-			})
-			r.Strategies = append(r.Strategies, s)
-			r.Scenario.Strategies = append(r.Scenario.Strategies, result.Declaration{
-				Name:      name,
-				VariantOf: fmt.Sprint(hostile, i/5),
-				Varied:    []result.Setting{{Path: hostile, Value: fmt.Sprint(hostile, i%5)}},
-			})
-			advice.Mitigations = append(advice.Mitigations, result.Mitigation{Name: name})
-			search.Strategies = append(search.Strategies, result.StrategyCapacity{
-				Name:          name,
-				RequiredValue: i,
-				Target:        result.Target{Limits: []result.Condition{{Expr: hostile}}},
-				Factor:        [2]result.Number{result.Number(i % 3), result.Number(w)},
-				Rate:          [2]result.Number{result.Number(v)},
-				Curve:         []result.LoadPoint{{Factor: 1, Value: i, Rate: v, P99: result.Number(w)}},
-			})
-			change := result.StrategyChanges{Name: name}
-			for j, unit := range []string{"/s", "us", "", "%"} {
-				id, _ := metric.Lookup(ChangesNames[min(j, 1)])
-				change.Metrics = append(change.Metrics, result.MetricChange{Metric: id,
-					Label: "metric in " + unit, Unit: unit, Before: result.One(v),
-					After: result.One(w), Change: result.Number(w/v - 1), Verdict: result.IsWorse})
-			}
-			changes.Strategies = append(changes.Strategies, change)
+	r := newResult()
+	r.Partial, r.Scenario.File = true, hostile
+	search := &result.Capacity{Scenario: r.Scenario, Limits: []string{hostile}}
+	changes := &result.Changes{After: r.Scenario}
+	advice := &result.Advice{Result: r}
+	for i := range 20 {
+		name, v, w := fmt.Sprint(hostile, i), values[i%len(values)], values[(i+1)%len(values)]
+		s := newStrategy(name, v, w)
+		s.Throughput = result.Mean{Mean: v, Low: -w, High: v + w, N: 2}
+		s.Nodes = newNodes(append(slices.Repeat([]float64{v / 1e6}, 249), 1)...)
+		s.Nodes[249].ID = hostile
+		s.Control = &result.Control{Longest: result.One(v)}
+		s.Accounting.Fault = &result.Fault{RecoveryS: v, Recovered: i%2 == 0}
+		s.Workloads = []result.Workload{{Queue: &result.Queue{WaitP99: w, Depths: []float64{v, w}}}}
+		r.Assertions = append(r.Assertions, result.Threshold{
+			Strategy:  name,
+			Condition: below(hostileMetric, nil),
+			Value:     result.Number(v),
+			Limit:     result.Number(w),
+		})
+		s.Migrations = []result.Migration{{Start: result.One(v), Duration: result.One(w)}}
+		for e := range 30 {
+			s.Control.Marks = append(s.Control.Marks, result.Mark{Name: hostile, Seconds: float64(e*e*i) / 100})
 		}
-		sizing := *search
-		sizing.Vary, sizing.Load = hostile, 2
-		for _, c := range slices.Concat(ForAdvice(advice), ForCapacity(search), ForCapacity(&sizing),
-			ForChanges(changes)) {
-			checkLayout(t, c)
-			if !slices.Contains(slices.Concat(ResultNames, CapacityNames, ChangesNames), c.Name) {
-				t.Errorf("%q is missing from the lists of names", c.Name)
-			}
-			if c.Name == "cpu" {
-				continue // slow to parse, and its text is handled like any other
-			}
-			svg, err := c.SVG()
-			if err != nil {
-				t.Fatal(err)
-			}
-			svgText(t, svg)
+		s.SLO.Thresholds = append(s.SLO.Thresholds, r.Assertions[i], result.Threshold{
+			Strategy:  name,
+			Condition: below(metric.P99, nil),
+			Limit:     result.Number(v),
+		})
+		r.Strategies = append(r.Strategies, s)
+		r.Scenario.Strategies = append(r.Scenario.Strategies, result.Declaration{
+			Name:      name,
+			VariantOf: fmt.Sprint(hostile, i/5),
+			Varied:    []result.Setting{{Path: hostile, Value: fmt.Sprint(hostile, i%5)}},
+		})
+		advice.Mitigations = append(advice.Mitigations, result.Mitigation{Name: name})
+		search.Strategies = append(search.Strategies, result.StrategyCapacity{
+			Name:          name,
+			RequiredValue: i,
+			Target:        result.Target{Limits: []result.Condition{{Expr: hostile}}},
+			Factor:        [2]result.Number{result.Number(i % 3), result.Number(w)},
+			Rate:          [2]result.Number{result.Number(v)},
+			Curve:         []result.LoadPoint{{Factor: 1, Value: i, Rate: v, P99: result.Number(w)}},
+		})
+		change := result.StrategyChanges{Name: name}
+		for j, unit := range []string{"/s", "us", "", "%"} {
+			id, _ := metric.Lookup(ChangesNames[min(j, 1)])
+			change.Metrics = append(change.Metrics, result.MetricChange{Metric: id,
+				Label: "metric in " + unit, Unit: unit, Before: result.One(v),
+				After: result.One(w), Change: result.Number(w/v - 1), Verdict: result.IsWorse})
 		}
+		changes.Strategies = append(changes.Strategies, change)
+	}
+	sizing := *search
+	sizing.Vary, sizing.Load = hostile, 2
+	for _, c := range slices.Concat(ForAdvice(advice), ForCapacity(search), ForCapacity(&sizing),
+		ForChanges(changes)) {
+		checkLayout(t, c)
+		if !slices.Contains(slices.Concat(ResultNames, CapacityNames, ChangesNames), c.Name) {
+			t.Errorf("%q is missing from the lists of names", c.Name)
+		}
+		if c.Name == "cpu" {
+			continue // slow to parse, and its text is handled like any other
+		}
+		svg, err := c.SVG()
+		if err != nil {
+			t.Fatal(err)
+		}
+		svgText(t, svg)
 	}
 }
 
