@@ -6,13 +6,8 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
-	"slices"
 	"strings"
 	"testing"
-
-	"hotslot/internal/testutil/golden"
-	"hotslot/internal/testutil/tier"
-	"hotslot/reports/plots"
 )
 
 // overloaded is a scenario whose single primary is offered more than it can serve.
@@ -23,12 +18,12 @@ strategy.baseline.expect = "miss"
 [cluster]
 primaries = 1
 [node]
-costs = "round-100k"
+costs = { profile = "round-100k", speed = 0.1 }
 [workload.reads]
 kind  = "keys"
 keys  = "k:%d"
 count = 100
-rate  = "120k/s"
+rate  = "12k/s"
 mix   = { get = 1.0 }
 `
 
@@ -65,7 +60,7 @@ func TestOutWritesCharts(t *testing.T) {
 				t.Errorf("report.md embeds %d charts, want all of %q", len(embedded), pngs)
 			}
 			for _, m := range embedded {
-				if !strings.HasPrefix(fileContent(t, filepath.Join("out", m[2]+".png")), "\x89PNG") {
+				if !strings.HasPrefix(fileContent(t, filepath.Join("out", m[2]+".png")), pngSignature) {
 					t.Errorf("%s.png is not a PNG file", m[2])
 				}
 				if m[2] == test.chart {
@@ -81,32 +76,5 @@ func TestOutKeepsResultsThatAreRead(t *testing.T) {
 	wantStatus(t, exitPassed, "run a.toml --out out")
 	for _, line := range []string{"compare out a.toml --out out", "report out/result.json --out out"} {
 		contains(t, line, wantStatus(t, exitUsage, line).err, "out holds a result that this command reads")
-	}
-}
-
-// TestChartsInReadme checks that the README shows the charts that its first
-// command draws. Run it with -rewrite to regenerate them. The README uses SVG
-// because PNG files differ slightly between architectures.
-func TestChartsInReadme(t *testing.T) {
-	tier.Slow(t)
-	saved := filepath.Join(t.TempDir(), resultFile)
-	got := wantStatus(t, exitPassed, "run ../../scenarios/hot-counter.toml --format json")
-	if err := os.WriteFile(saved, []byte(got.out), 0o644); err != nil {
-		t.Fatal(err)
-	}
-	r, err := readResult(saved)
-	if err != nil {
-		t.Fatal(err)
-	}
-	charts := plots.ForResult(r)
-	for _, name := range []string{"throughput", "p99"} {
-		chart := charts[slices.IndexFunc(charts, func(c *plots.Chart) bool { return c.Name == name })]
-		svg, err := chart.SVG()
-		if err != nil {
-			t.Fatal(err)
-		}
-		path := "docs/images/hot-counter-" + chart.Name + ".svg"
-		golden.File(t, "../../"+path, string(svg))
-		contains(t, "README.md", fileContent(t, "../../README.md"), "]("+path+")")
 	}
 }

@@ -69,7 +69,7 @@ func TestOutHoldsAnotherRun(t *testing.T) {
 		{"a.toml --out two", "--out: two/a has results of another run"},
 		{"a.toml c.toml --out two", "--out: two/b has results of another run"},
 	} {
-		got := call(append([]string{"run", "--seeds", "1"}, strings.Fields(tt.args)...)...)
+		got := call(strings.Fields("run --seeds 1 --strategy baseline " + tt.args)...)
 		if (got.status != 0) != (tt.refused != "") || !strings.Contains(filepath.ToSlash(got.err), tt.refused) {
 			t.Errorf("%s: exit status %d, %s", tt.args, got.status, got.err)
 		}
@@ -252,7 +252,7 @@ func TestInterruptedCommands(t *testing.T) {
 		{"compare", file, file},
 		{"trace", file},
 		{"capacity", file, "--slo", "p99 < 5ms"},
-		{"import", "../live/importer/testdata"},
+		{"import", "../live/importer/testdata/odd/cluster-nodes.txt"},
 	} {
 		got := newMain().call(ctx, args...)
 		if got.status != int(exitInterrupted) || strings.Contains(got.err, "context") {
@@ -330,13 +330,15 @@ func TestLimits(t *testing.T) {
 		t.Errorf("--max-time: exit status %d", got.status)
 	}
 	contains(t, "--max-time", got.err, "stopped after 50ms (--max-time)")
-	for _, flags := range [][]string{nil, {"--shard", "1/2", "--out", t.TempDir()}} {
-		got = call(append([]string{"run", file, "--max-memory", "1KB"}, flags...)...)
-		if got.status != int(exitInternal) {
-			t.Errorf("--max-memory with %q: exit status %d", flags, got.status)
+	withFakeClock(t, func(t *testing.T) {
+		for _, flags := range [][]string{nil, {"--shard", "1/2", "--out", t.TempDir()}} {
+			got := call(append([]string{"run", file, "--max-memory", "1KB"}, flags...)...)
+			if got.status != int(exitInternal) {
+				t.Errorf("--max-memory with %q: exit status %d", flags, got.status)
+			}
+			contains(t, "--max-memory", got.err, "one run needs about", "(--max-memory)")
 		}
-		contains(t, "--max-memory", got.err, "one run needs about", "(--max-memory)")
-	}
+	})
 	for _, args := range [][]string{{"capacity", file}, {"advise", file}, {"compare", file, file}} {
 		got = call(append(args, "--max-time", "1ns")...)
 		if contains(t, args[0], got.err, "(--max-time)"); got.status != int(exitInterrupted) {

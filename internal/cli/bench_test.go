@@ -38,7 +38,7 @@ func TestCapacityNamesAssumedTail(t *testing.T) {
 	dir := t.TempDir()
 	write(t, dir, "m.toml", "node.costs.speed = 0.01")
 	for setting, want := range map[string]bool{"node.costs.speed = 0.01": true, `calibration = "m.toml"`: false} {
-		got := call("capacity", write(t, dir, "s.toml", setting, benchHeader, benchCounter))
+		got := call("capacity", write(t, dir, "s.toml", setting, benchHeader, benchCounter), "--max-operations", "1")
 		if got.out == "" || strings.Contains(got.out, "simulate bench") != want {
 			t.Errorf("with %s, want a note on the tail: %v\n%s%s", setting, want, got.out, got.err)
 		}

@@ -5,10 +5,14 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 
+	"hotslot/internal/metric"
+	"hotslot/internal/patch"
 	"hotslot/internal/testutil/tier"
+	"hotslot/result"
 )
 
 const tokens = `
@@ -28,37 +32,45 @@ rate    = "2k/s"
 mix     = { get = 0.5, setex = 0.5 }
 `
 
-var acceptLine = regexp.MustCompile(`(?m)^accept\..*\n`)
+// acceptLines returns the lines that accept the changes that fail a comparison.
+func acceptLines(c *result.Changes) (lines string) {
+	for _, a := range c.Approvals {
+		if a.State != result.ApprovalGiven && (!a.IsWarning || c.WarningsFail) {
+			lines += a.Line + "\n"
+		}
+	}
+	return lines
+}
 
-// acceptLines returns the lines that a report asks to paste.
-func acceptLines(report string) string { return strings.Join(acceptLine.FindAllString(report, -1), "") }
-
-// compareTexts compares two scenarios without the failover tests, and returns the report on one line per note.
-func compareTexts(t *testing.T, want exitStatus, before, after, flags string) string {
+// wantApproval checks that a comparison has exactly one change that needs a line.
+func wantApproval(t *testing.T, c *result.Changes, state result.ApprovalState, size string) {
 	t.Helper()
-	dir := t.TempDir()
-	files := write(t, dir, "before.toml", before) + " " + write(t, dir, "after.toml", after)
-	return wantStatus(t, want, "compare --no-failures --format markdown "+flags+" "+files).out
+	if a := c.Approvals; len(a) != 1 || a[0].State != state || a[0].Size != size {
+		t.Errorf("got %+v, want one change of %s whose line is %s", a, size, state)
+	}
 }
 
 func TestAcceptLineHasASize(t *testing.T) {
 	tagged := strings.Replace(tokens, "token:", "{token}:", 1)
 	const line = `accept."wide-tag {token}:*" = "5k keys"` + "\n"
-	if got := acceptLines(compareTexts(t, exitFailed, tokens, tagged, "")); got != line {
+	if got := acceptLines(compareTexts(t, result.StatusFailed, tokens, tagged, "")); got != line {
 		t.Fatalf("the line is %q", got)
 	}
-	contains(t, "accepted", compareTexts(t, exitPassed, tokens, line+tagged, "--fail-on-warnings --seed 7"),
-		"## Passed with 1 accepted change: wide-tag", "(5k keys)")
-	compareTexts(t, exitPassed, tokens, line+strings.Replace(tagged, "5000", "5400", 1), "")
-	contains(t, "grown", compareTexts(t, exitFailed, tokens, line+strings.Replace(tagged, "5000", "5600", 1), ""),
-		"This exceeds", `"5.6k keys"`)
+	c := compareTexts(t, result.StatusPassed, tokens, line+tagged, "--fail-on-warnings --seed 7")
+	wantApproval(t, c, result.ApprovalGiven, "5k keys")
+	compareTexts(t, result.StatusPassed, tokens, line+strings.Replace(tagged, "5000", "5400", 1), "")
+	c = compareTexts(t, result.StatusFailed, tokens, line+strings.Replace(tagged, "5000", "5600", 1), "")
+	wantApproval(t, c, result.ApprovalExceeded, "5.6k keys")
 	for _, value := range []string{"5000", `"5000"`, `"5kB"`} {
-		contains(t, value, compareTexts(t, exitFailed, tokens, `accept."wide-tag {token}:*" = `+value+tagged, ""),
-			"needs a size with the right unit", line)
+		c := compareTexts(t, result.StatusFailed, tokens, `accept."wide-tag {token}:*" = `+value+tagged, "")
+		wantApproval(t, c, result.ApprovalBadUnit, "5k keys")
 	}
-	contains(t, "an older form",
-		compareTexts(t, exitFailed, tokens, `accept."finding oversized-slot slot 2961" = 1`+tagged, ""),
-		"matches no change", line)
+	const older = "finding oversized-slot slot 2961"
+	c = compareTexts(t, result.StatusFailed, tokens, `accept."`+older+`" = 1`+tagged, "")
+	wantApproval(t, c, result.ApprovalMissing, "5k keys")
+	if !slices.Equal(c.UnusedApprovals, []string{older}) {
+		t.Errorf("the unused lines are %q, want the older form", c.UnusedApprovals)
+	}
 }
 
 // The size of a finding is that of its cause, whatever else the message counts or the run does to the keys.
@@ -68,9 +80,11 @@ func TestSizeOfAFinding(t *testing.T) {
 		`accept."big-key token:0" = "2MB"`:        {"5000", "20\nvalue_size = '2MB'", "2k/s", "100/s"},
 	} {
 		changed := strings.NewReplacer(oldnew...).Replace(tokens)
-		lines := acceptLines(compareTexts(t, exitFailed, tokens, changed, ""))
+		lines := acceptLines(compareTexts(t, result.StatusFailed, tokens, changed, ""))
 		contains(t, "the lines", lines, want)
-		compareTexts(t, exitPassed, tokens, lines+changed, "")
+		dir := t.TempDir()
+		wantStatus(t, exitPassed,
+			"compare --no-failures "+write(t, dir, "a.toml", tokens)+" "+write(t, dir, "b.toml", lines+changed))
 	}
 }
 
@@ -80,19 +94,24 @@ func TestStaleAcceptLine(t *testing.T) {
 	before := write(t, dir, "before.toml", line+tokens)
 	saved := write(t, dir, "before.json", wantStatus(t, exitPassed, "run --format json "+before).out)
 	for _, earlier := range []string{before, saved} {
-		compare := "compare --no-failures --format markdown " + earlier + " "
-		got := wantStatus(t, exitFailed, compare+write(t, dir, "after.toml", line+tagged))
-		contains(t, "stale", got.out, "is left from an earlier change", "replace the line with")
-		wantStatus(t, exitPassed, compare+write(t, dir, "again.toml", acceptLines(got.out)+tagged))
+		args := "--no-failures " + earlier + " "
+		c := wantChanges(t, result.StatusFailed, args+write(t, dir, "after.toml", line+tagged))
+		wantApproval(t, c, result.ApprovalStale, "5k keys")
+		wantChanges(t, result.StatusPassed, args+write(t, dir, "again.toml", acceptLines(c)+tagged))
 	}
 }
 
 func TestUnusedAcceptLineIsANote(t *testing.T) {
 	const lines = `accept.errors.rate = "1%"` + "\n" + `accept."ttl x" = 60`
-	contains(t, "new lines", compareTexts(t, exitPassed, tokens, lines+tokens, "--fail-on-warnings"),
-		"## Passed: no regression", "the accept line for errors.rate matches no change", "ttl x matches no change")
-	contains(t, "old lines", compareTexts(t, exitPassed, lines+tokens, lines+tokens, "--fail-on-warnings"),
-		"## Passed: no regression", "2 accept lines from earlier changes can be deleted")
+	names := []string{"errors.rate", "ttl x"}
+	c := compareTexts(t, result.StatusPassed, tokens, lines+tokens, "--fail-on-warnings")
+	if !slices.Equal(c.UnusedApprovals, names) || c.OldApprovals != nil || c.Approvals != nil {
+		t.Errorf("new lines: %q are unused, %q old and %+v used", c.UnusedApprovals, c.OldApprovals, c.Approvals)
+	}
+	c = compareTexts(t, result.StatusPassed, lines+tokens, lines+tokens, "--fail-on-warnings")
+	if !slices.Equal(c.OldApprovals, names) || c.UnusedApprovals != nil || c.Approvals != nil {
+		t.Errorf("old lines: %q are unused, %q old and %+v used", c.UnusedApprovals, c.OldApprovals, c.Approvals)
+	}
 }
 
 // Each warning passes with the line that is printed for it, and none of them outlives its change.
@@ -132,20 +151,18 @@ strategy.b = {}
 	} {
 		const flags = "--fail-on-warnings"
 		changed := strings.Replace(base, test.old, test.new, 1)
-		lines := acceptLines(compareTexts(t, exitFailed, base, changed, flags))
+		lines := acceptLines(compareTexts(t, result.StatusFailed, base, changed, flags))
 		contains(t, test.new, lines, test.line)
-		contains(
-			t,
-			test.line,
-			compareTexts(t, exitPassed, base, lines+changed, flags),
-			"## Passed with",
-			" accepted change",
-		)
-		contains(t, test.new, compareTexts(t, exitPassed, changed, changed, flags), "## Passed: no regression")
+		if c := compareTexts(t, result.StatusPassed, base, lines+changed, flags); c.Approvals == nil {
+			t.Errorf("%s: no change is accepted", test.line)
+		}
+		if c := compareTexts(t, result.StatusPassed, changed, changed, flags); c.Approvals != nil {
+			t.Errorf("%s: %+v has outlived the change", test.new, c.Approvals)
+		}
 	}
-	got := compareTexts(t, exitPassed, base, strings.Replace(base, "replicas = 2", "replicas = 1", 1), "")
-	if acceptLines(got) != "" {
-		t.Errorf("a warning that does not fail asks for a line:\n%s", got)
+	c := compareTexts(t, result.StatusWarned, base, strings.Replace(base, "replicas = 2", "replicas = 1", 1), "")
+	if lines := acceptLines(c); lines != "" {
+		t.Errorf("a warning that does not fail asks for a line:\n%s", lines)
 	}
 }
 
@@ -160,6 +177,7 @@ func prepend(t *testing.T, lines, file string) string {
 }
 
 func TestWarningsAboutTrafficCanBeAccepted(t *testing.T) {
+	tier.Slow(t)
 	base := writeApplication(t, request, 1, 2, 3, 4, 5)
 	for changed, want := range map[string]string{
 		strings.Replace(request, "600", "60000", 1):            `accept."ttl page:*" = "16.7h"`,
@@ -168,13 +186,20 @@ func TestWarningsAboutTrafficCanBeAccepted(t *testing.T) {
 		request + "0,get,other:ID,,,\n":                        `accept."undeclared other:*" = "10k assumed keys"`,
 		request + request + request:                            `accept."test-length app" = "15 requests"`,
 	} {
-		const compare = "compare --no-failures --fail-on-warnings "
+		const flags = "--no-failures --fail-on-warnings "
 		file := writeApplication(t, changed, 1, 2, 3, 4, 5)
-		lines := acceptLines(wantStatus(t, exitFailed, compare+base+" "+file).out)
+		lines := acceptLines(wantChanges(t, result.StatusFailed, flags+base+" "+file))
 		contains(t, "the lines", lines, want)
-		wantStatus(t, exitPassed, compare+base+" "+prepend(t, lines, file))
-		contains(t, "merged", wantStatus(t, exitPassed, compare+file+" "+file).out, "Passed: no regression")
+		wantStatus(t, exitPassed, "compare "+flags+base+" "+prepend(t, lines, file))
+		if c := wantChanges(t, result.StatusPassed, flags+file+" "+file); c.Approvals != nil {
+			t.Errorf("%+v has outlived the change", c.Approvals)
+		}
 	}
+}
+
+// printedLines returns the lines that a report asks to paste.
+func printedLines(report string) string {
+	return strings.Join(regexp.MustCompile(`(?m)^accept\..*\n`).FindAllString(report, -1), "")
 }
 
 // A line must survive the escaping of every format.
@@ -195,10 +220,10 @@ func TestPrintedLinesAreAccepted(t *testing.T) {
 	}
 	before, after := version(get), version(get+recording)
 	for _, format := range []string{"text", "markdown"} {
-		compare := "compare --no-failures --fail-on-warnings --format " + format + " " + before + " "
-		lines := acceptLines(wantStatus(t, exitFailed, compare+after).out)
-		if got := wantStatus(t, exitPassed, compare+prepend(t, lines, after)); strings.Contains(got.out, "matches no") {
-			t.Errorf("%s:\n%s", lines, got.out)
+		args := "--no-failures --fail-on-warnings " + before + " "
+		lines := printedLines(wantStatus(t, exitFailed, "compare --format "+format+" "+args+after).out)
+		if c := wantChanges(t, result.StatusPassed, args+prepend(t, lines, after)); c.UnusedApprovals != nil {
+			t.Errorf("%q are unused in:\n%s", c.UnusedApprovals, lines)
 		}
 	}
 }
@@ -214,44 +239,63 @@ func TestLinesForSeveralStrategies(t *testing.T) {
 		"cluster.replicas = 0\nnode.appendonly = true\nnode.appendfsync = 'no'\n",
 		1,
 	)
-	lines := acceptLines(compareTexts(t, exitFailed, base, changed, "--fail-on-warnings"))
+	lines := acceptLines(compareTexts(t, result.StatusFailed, base, changed, "--fail-on-warnings"))
 	contains(t, "the lines", lines, `accept."p99 with a" = "2.`, `accept.replicas = "0 replicas per primary"`,
 		`accept.persistence = "off"`, `accept."persistence with b" = "appendfsync no"`)
-	compareTexts(t, exitPassed, base, lines+changed, "--fail-on-warnings")
+	compareTexts(t, result.StatusPassed, base, lines+changed, "--fail-on-warnings")
 }
 
-func TestToleratedChangeShowsItsLimit(t *testing.T) {
-	got := compareTexts(t, exitPassed, tokens, strings.Replace(tokens, "5000", "7000", 1), "--seeds 3")
-	contains(t, "the table", got, "| +40% | worse, allowed up to 7500 |")
+func TestToleratedChangeHasALimit(t *testing.T) {
+	c := compareTexts(t, result.StatusPassed, tokens, strings.Replace(tokens, "5000", "7000", 1), "--seeds 3")
+	m := changeOf(t, c, metric.StoredKeys)
+	if m.Change != 0.4 || m.Verdict != result.IsWorse || !m.WithinTolerance || m.Limit != 7500 {
+		t.Errorf("got %+v, want 40%% more keys, and a limit of 7500", m)
+	}
 }
 
-func TestOutageComesBeforeCost(t *testing.T) {
+func TestOutageHasACause(t *testing.T) {
 	tier.Slow(t)
 	dir := t.TempDir()
-	base := `slo = ["recovery_time < 6s"]` + tokens
-	compare := "compare --format markdown --cache " + t.TempDir() + " " + write(t, dir, "base.toml", base) + " "
-	for _, test := range []struct{ old, new, reason string }{
-		{"primaries = 3", "primaries = 4", "zone 0 holds 2 of the 4 primaries, and a failover needs a majority"},
-		{"replicas = 1", "replicas = 0", "the primaries have no replicas"},
-		{"zones = 3", `zones = 3, placement = { "replica 0.0" = "zone 0" }`, "shares zone 0 with all of its replicas"},
-		{`"500ms"`, `"500ms", refresh_on_error = false`, "clients reload the slot map neither"},
+	base := `slo = ["recovery_time < 6s"]` + strings.Replace(tokens, "2k/s", "200/s", 1)
+	args := "--cache " + t.TempDir() + " " + write(t, dir, "base.toml", base) + " "
+	for _, test := range []struct {
+		old, new string
+		setting  patch.Path
+		reason   string
+	}{
+		{"primaries = 3", "primaries = 4", "cluster.placement",
+			"zone 0 holds 2 of the 4 primaries, and a failover needs a majority"},
+		{"replicas = 1", "replicas = 0", "cluster.replicas", "the primaries have no replicas"},
+		{"zones = 3", `zones = 3, placement = { "replica 0.0" = "zone 0" }`, "cluster.placement",
+			"shares zone 0 with all of its replicas"},
+		{`"500ms"`, `"500ms", refresh_on_error = false`, "client.refresh_on_error",
+			"clients reload the slot map neither"},
 	} {
 		changed := strings.NewReplacer(test.old, test.new, "r6g.large", "r6g.2xlarge").Replace(base)
-		got := wantStatus(t, exitFailed, compare+write(t, dir, "changed.toml", changed))
-		heading, _, _ := strings.Cut(got.out, "\n")
-		contains(t, test.new, heading, "## Failed: no recovery", test.reason)
-		contains(t, test.new, got.out, "accept.cost = ")
+		c := wantChanges(t, result.StatusFailed, args+write(t, dir, "changed.toml", changed))
+		cause := firstOutage(t, c).After.Cause
+		if cause == nil || !slices.ContainsFunc(cause.Settings, func(s result.Contributor) bool {
+			return s.Path == test.setting && strings.Contains(s.Message, test.reason)
+		}) {
+			t.Errorf("%s: got the cause %+v, want %s: %s", test.new, cause, test.setting, test.reason)
+		}
+		contains(t, test.new, acceptLines(c), "accept.cost = ")
 		if test.old == "primaries = 3" {
-			accepted := write(t, dir, "accepted.toml", acceptLines(got.out)+changed)
-			wantStatus(t, exitPassed, compare+"--fail-on-warnings "+accepted)
+			accepted := write(t, dir, "accepted.toml", acceptLines(c)+changed)
+			wantStatus(t, exitPassed, "compare --fail-on-warnings "+args+accepted)
 		}
 	}
 }
 
-func TestErrorsComeBeforeCost(t *testing.T) {
+func TestLongerOutageFails(t *testing.T) {
 	base := `slo = ["cost < 1000", "errors.rate < 90%"]` + tokens +
 		"[event.kill]\nat = '80ms'\ndo = 'kill'\nnode = 'primary 0'\n"
 	changed := strings.NewReplacer("80ms", "20ms", "r6g.large", "r6g.xlarge").Replace(base)
-	heading, _, _ := strings.Cut(compareTexts(t, exitFailed, base, changed, ""), "\n")
-	contains(t, "the heading", heading, "## Failed: longest outage went from", "primary 0 is down")
+	c := compareTexts(t, result.StatusFailed, base, changed, "")
+	if got := metricsThat(c, regress); len(got) == 0 || got[0] != metric.OutageLongest {
+		t.Errorf("%v regressed, want the longest outage first", got)
+	}
+	if got := c.Strategies[0].NewlyFailing; len(got) != 1 || got[0].Quantity.Metric != metric.Cost {
+		t.Errorf("%+v have begun to fail, want the limit on cost", got)
+	}
 }

@@ -8,6 +8,7 @@ import (
 	"path/filepath"
 	"regexp"
 	"runtime/debug"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -82,7 +83,22 @@ func enterBranch(t *testing.T, main files) {
 // checkBranch runs compare --base main, and checks the status and the Markdown against a regular expression.
 func checkBranch(t *testing.T, args string, status int, summary string) outcome {
 	t.Helper()
-	got := call(append([]string{"compare", "--base", "main", "--format", "markdown"}, strings.Fields(args)...)...)
+	return newMain().checkBranch(t, args, status, summary)
+}
+
+// checkEndlessBranch is like checkBranch, but no run ends before the limit on time.
+func checkEndlessBranch(t *testing.T, args string, status int, summary string) {
+	m := newMain()
+	m.Simulate = func(ctx context.Context, s *scenario.Scenario, o experiment.Options) (*result.Result, error) {
+		<-ctx.Done()
+		return experiment.Run(ctx, s, o)
+	}
+	withFakeClock(t, func(t *testing.T) { m.checkBranch(t, args, status, summary) })
+}
+
+func (m *Main) checkBranch(t *testing.T, args string, status int, summary string) outcome {
+	t.Helper()
+	got := m.call(t.Context(), strings.Fields("compare --base main --format markdown "+args)...)
 	if got.status != status || !regexp.MustCompile("(?s)"+summary).MatchString(got.out) {
 		t.Errorf(
 			"status %d, want %d and a summary that matches %q:\n%s\n%s",
@@ -100,7 +116,7 @@ func checkBranch(t *testing.T, args string, status int, summary string) outcome 
 }
 
 func TestCompareWithBase(t *testing.T) {
-	tier.Slow(t)
+	quick := []string{"worst first", "link to a secret", "out is a link"}
 	const app, all = "capacity/app.toml", "capacity/*.toml"
 	const regression, outside = `^## Failed: [^\n]*latency went from`, `^## Failed: .*outside the repository`
 	padding := strings.Repeat("# A comment, which hides the rename from Git.\n", 20)
@@ -197,6 +213,9 @@ func TestCompareWithBase(t *testing.T) {
 			all + " --max-memory 500MB", 1, `^## Failed: .*--max-memory`},
 	} {
 		t.Run(name, func(t *testing.T) {
+			if !slices.Contains(quick, name) {
+				tier.Slow(t)
+			}
 			if tt.main == nil {
 				tt.main = files{app: healthy}
 			}
@@ -205,7 +224,11 @@ func TestCompareWithBase(t *testing.T) {
 			if strings.Contains(tt.args, "--max-memory") { // The garbage of earlier tests would count against it.
 				debug.FreeOSMemory()
 			}
-			checkBranch(t, tt.args, tt.status, tt.summary)
+			if strings.Contains(tt.args, "--max-time") {
+				checkEndlessBranch(t, tt.args, tt.status, tt.summary)
+			} else {
+				checkBranch(t, tt.args, tt.status, tt.summary)
+			}
 		})
 	}
 }
@@ -254,7 +277,7 @@ func TestCompareWithBaseSaves(t *testing.T) {
 	}
 	contains(t, "junit.xml", saved("a/junit.xml"), "<failure")
 	contains(t, "summary.html", saved("summary.html"), "p99 &lt; 1us", "b.toml:1")
-	checkBranch(t, "*.toml --out out --duration 20h --max-time 200ms", 130, `stopped`)
+	checkEndlessBranch(t, "*.toml --out out --duration 20h --max-time 200ms", 130, `stopped`)
 	if saved("summary.md") != printed {
 		t.Errorf("summary.md is not that of the complete check:\n%s", saved("summary.md"))
 	}
@@ -278,10 +301,17 @@ func TestCompareWithBaseHasTimeLimit(t *testing.T) {
 	if got := m.call(t.Context(), "compare", "--base", "main", "a.toml"); left <= 0 || left > time.Hour {
 		t.Errorf("the runs have %v, want a limit: %+v", left, got)
 	}
-	m.Simulate = func(context.Context, *scenario.Scenario, experiment.Options) (*result.Result, error) { select {} }
-	if got := m.call(t.Context(), "compare", "--base", "main", "a.toml", "--max-time", "300ms"); got.status != 130 {
-		t.Errorf("got %+v, want status 130", got)
-	}
+	withFakeClock(t, func(t *testing.T) {
+		returned := make(chan struct{})
+		defer close(returned)
+		m.Simulate = func(context.Context, *scenario.Scenario, experiment.Options) (*result.Result, error) {
+			<-returned
+			return nil, context.Canceled
+		}
+		if got := m.call(t.Context(), "compare", "--base", "main", "a.toml", "--max-time", "300ms"); got.status != 130 {
+			t.Errorf("got %+v, want status 130", got)
+		}
+	})
 }
 
 func TestCompareWithBaseRecords(t *testing.T) {
@@ -364,7 +394,7 @@ func TestWarningsOfBranchCanBeAccepted(t *testing.T) {
 	enterBranch(t, files{"a.toml": healthy, "b.toml": unrelated, "c.toml": "x"})
 	commit(t, files{"b.toml": "", "c.toml": healthy})
 	failed := checkBranch(t, args, 3, `^## Failed: [^\n]* \(warnings count as failures\)`)
-	lines := strings.Join(regexp.MustCompile(`(?m)^accept\..*\n`).FindAllString(failed.out, -1), "")
+	lines := printedLines(failed.out)
 	commit(t, files{"a.toml": lines + healthy})
 	if got := checkBranch(t, args, 0, `^## Passed\b[^w].*ACCEPTED.*ACCEPTED`); strings.Contains(got.out, "matches no") {
 		t.Errorf("a line that is used is called unused:\n%s", got.out)

@@ -2,12 +2,74 @@ package cli
 
 import (
 	"path/filepath"
-	"regexp"
+	"slices"
 	"strings"
 	"testing"
 
+	"hotslot/internal/metric"
 	"hotslot/internal/testutil/tier"
+	"hotslot/result"
 )
+
+// wantChanges runs compare with args, split at spaces. It checks the outcome, and the exit status that goes with it.
+// Package reports tests how each outcome is worded.
+func wantChanges(t *testing.T, want result.Status, args string) *result.Changes {
+	t.Helper()
+	exit := exitPassed
+	if want == result.StatusFailed {
+		exit = exitFailed
+	}
+	c := decode[result.Changes](t, wantStatus(t, exit, "compare --format json "+args))
+	if c.Status() != want {
+		t.Errorf("compare %s: status %d, want %d: %+v", args, c.Status(), want, c.Approvals)
+	}
+	return c
+}
+
+// compareTexts is like wantChanges for two scenarios, without the failover tests.
+func compareTexts(t *testing.T, want result.Status, before, after, flags string) *result.Changes {
+	t.Helper()
+	dir := t.TempDir()
+	files := write(t, dir, "before.toml", before) + " " + write(t, dir, "after.toml", after)
+	return wantChanges(t, want, "--no-failures "+flags+" "+files)
+}
+
+// warningsOf returns the warnings about the scenario, followed by those about its first strategy.
+func warningsOf(c *result.Changes) []result.ChangeWarning {
+	return slices.Concat(c.Warnings, c.Strategies[0].Warnings)
+}
+
+// metricsThat returns the selected metrics of the first strategy, most serious first.
+func metricsThat(c *result.Changes, selected func(*result.MetricChange) bool) (ids []metric.ID) {
+	for _, m := range c.Strategies[0].Metrics {
+		if selected(&m) {
+			ids = append(ids, m.Metric)
+		}
+	}
+	return ids
+}
+
+func regress(m *result.MetricChange) bool { return m.Fails() }
+func differ(m *result.MetricChange) bool  { return !m.IsNoise() }
+
+// changeOf returns the change in a metric of the first strategy.
+func changeOf(t *testing.T, c *result.Changes, id metric.ID) result.MetricChange {
+	t.Helper()
+	all := c.Strategies[0].Metrics
+	i := slices.IndexFunc(all, func(m result.MetricChange) bool { return m.Metric == id })
+	if i < 0 {
+		t.Fatalf("%s is not compared", id)
+	}
+	return all[i]
+}
+
+// wantSetting checks that exactly one setting has changed, and how.
+func wantSetting(t *testing.T, c *result.Changes, path, before, after string) {
+	t.Helper()
+	if s := c.Settings; len(s) != 1 || s[0].Path != path || s[0].Before != before || s[0].After != after {
+		t.Errorf("got the settings %+v, want %s to change from %q to %q", s, path, before, after)
+	}
+}
 
 func TestCompareAndReport(t *testing.T) {
 	dir := t.TempDir()
@@ -18,20 +80,19 @@ func TestCompareAndReport(t *testing.T) {
 	}
 	saved := filepath.Join(dir, "result.json")
 
-	got := call("compare", dir, file) // reads result.json in the directory
-	contains(t, "equal", got.out, "Passed: no regression", "no failover tests added")
-	if got.status != 0 || strings.Contains(got.out, "METRIC") {
-		t.Errorf("equal inputs: exit status %d, printed %s", got.status, got.out)
+	c := wantChanges(t, result.StatusPassed, dir+" "+file) // reads result.json in the directory
+	for _, s := range c.Strategies {
+		isShown := func(m result.MetricChange) bool { return !m.IsNoise() }
+		if len(s.Recoveries) > 0 || slices.ContainsFunc(s.Metrics, isShown) {
+			t.Errorf("equal inputs: got %+v, want no failover tests and no changes", s)
+		}
 	}
-	got = call("compare", saved, slower, "--format", "markdown")
-	contains(t, "a slower network", got.out, "## Failed: median latency", "| baseline | median latency |",
-		`| network.latency | not set | "130us" |`)
-	if got.status != int(exitFailed) {
-		t.Errorf("a slower network: exit status %d", got.status)
+	c = wantChanges(t, result.StatusFailed, saved+" "+slower)
+	if got := metricsThat(c, regress); !slices.Equal(got, []metric.ID{metric.P50}) {
+		t.Errorf("a slower network: %v regressed, want the median latency", got)
 	}
-	if got := call("compare", saved, slower, "--max-regression", "40%"); got.status != 0 {
-		t.Errorf("a slower network is allowed: exit status %d, %s", got.status, got.out)
-	}
+	wantSetting(t, c, "network.latency", "", `"130us"`)
+	wantStatus(t, exitPassed, "compare "+saved+" "+slower+" --max-regression 40%")
 	contains(t, "two results", wantStatus(t, exitUsage, "compare "+saved+" "+saved+" --load 2").err, "--load applies")
 	contains(t, "other seeds", wantStatus(t, exitUsage, "compare "+saved+" "+file+" --seeds 2").err, "Omit --seed")
 	if again, want := call("report", saved), call("run", file, "--seeds", "3", "--seed", "5"); again.out != want.out {
@@ -49,46 +110,57 @@ func TestCompareSingleRunsWithOtherSeeds(t *testing.T) {
 	run := "run " + write(t, dir, "base.toml", backend) + " --format json --seeds 1"
 	before := write(t, dir, "before.json", wantStatus(t, exitPassed, run).out)
 	after := write(t, dir, "after.json", wantStatus(t, exitPassed, run+" --seed 9 --set network.latency=1ms").out)
-	got := wantStatus(t, exitPassed, "compare "+before+" "+after)
-	contains(t, "the report", got.out, "Inconclusive: P99 latency went from")
+	if m := changeOf(t, wantChanges(t, result.StatusInconclusive, before+" "+after), metric.P99); !m.Suspected {
+		t.Errorf("got %+v, want a suspected regression", m)
+	}
 }
 
 func TestCompareWithoutRecovery(t *testing.T) {
 	file := write(t, t.TempDir(), "a.toml", strings.Replace(zoned, "replicas = 1", "replicas = 0", 1))
-	got := wantStatus(t, exitPassed, "compare --fail-on-warnings --format markdown "+file+" "+file)
-	contains(t, "the headline", got.out, "neither version recovers from the loss of a primary")
+	c := wantChanges(t, result.StatusWarned, "--fail-on-warnings --load 0.25 "+file+" "+file)
+	if r := recoveryFrom(t, c, result.PrimaryLoss); !r.NeitherRecovers() {
+		t.Errorf("got %+v, want no recovery in either version", r)
+	}
 }
 
 func TestCompareWarnsOfNewQueue(t *testing.T) {
 	const queue = ` = { preset = "sidekiq", rate = "100/s", consumers = 8, processing_time = "50ms" }`
-	dir := t.TempDir()
 	jobs, mail := "workload.jobs"+queue, "workload.mail"+strings.Replace(queue, "{", "{ keys = 'mail',", 1)
-	got := call("compare", "--no-failures", write(t, dir, "a.toml", jobs), write(t, dir, "b.toml", jobs+"\n"+mail))
-	contains(t, "a new queue", got.out, "consumer utilization (mail) is ", "no earlier value")
+	dir := t.TempDir()
+	before, after := write(t, dir, "a.toml", jobs), write(t, dir, "b.toml", jobs+"\n"+mail)
+	got := warningsOf(decode[result.Changes](t, call("compare", "--no-failures", "--format", "json", before, after)))
+	if !slices.ContainsFunc(got, func(w result.ChangeWarning) bool {
+		return w.Kind == result.MetricAdded && w.Subject == "consumers.utilization{workload:mail}"
+	}) {
+		t.Errorf("got %+v, want a warning about the new consumers", got)
+	}
 }
 
 func TestCompareReportsUnmatchedStrategies(t *testing.T) {
-	dir := t.TempDir()
-	file := write(t, dir, "tiny.toml", tiny)
 	renamed := strings.Replace(tiny, "strategy.sharded", "strategy.split", 1)
-	got := call("compare", "--no-failures", file, write(t, dir, "renamed.toml", renamed))
-	contains(t, "one renamed", got.out, "Passed with 1 warning", "split: only in the second result",
-		"sharded: only in the first result")
-	if got.status != 0 {
-		t.Errorf("one renamed: exit status %d", got.status)
+	c := compareTexts(t, result.StatusWarned, tiny, renamed, "")
+	want := []result.ChangeWarning{{Kind: result.StrategyRemoved, Subject: "sharded"}}
+	if !slices.Equal(warningsOf(c), want) || !slices.Equal(c.Added, []string{"split"}) {
+		t.Errorf("one renamed: got the warnings %+v, and %q were added", warningsOf(c), c.Added)
 	}
+	dir := t.TempDir()
 	renamed = strings.Replace(renamed, "strategy.baseline", "strategy.today", 1)
-	got = call("compare", "--no-failures", file, write(t, dir, "others.toml", renamed))
+	got := call("compare", "--no-failures", write(t, dir, "tiny.toml", tiny), write(t, dir, "others.toml", renamed))
 	contains(t, "all renamed", got.err, "(baseline, sharded)", "(today, split) have no strategy in common")
 	if got.status != int(exitUsage) || got.out != "" {
 		t.Errorf("all renamed: exit status %d, printed %q", got.status, got.out)
 	}
-	less := strings.Replace(tiny, `"3k/s"`, `"2k/s"`, 1)
-	got = call("compare", "--no-failures", file, write(t, dir, "less.toml", less))
-	contains(t, "a lower load", got.out, "Passed: no regression", "the offered load changed",
-		"follows offered load")
-	if got.status != 0 || strings.Contains(got.out, "FINDING") {
-		t.Errorf("a lower load: exit status %d, printed %s", got.status, got.out)
+}
+
+func TestCompareWithLowerLoad(t *testing.T) {
+	c := compareTexts(t, result.StatusPassed, tiny, strings.Replace(tiny, `"3k/s"`, `"2k/s"`, 1), "")
+	if m := changeOf(t, c, metric.Throughput); m.Verdict != result.FollowsOfferedLoad || m.IsNoise() {
+		t.Errorf("got %+v, want the throughput to follow the load", m)
+	}
+	for _, s := range c.Strategies {
+		if s.Reason != "" || s.Offered[1] > 0.8*s.Offered[0] {
+			t.Errorf("%s: got the reason %q and the loads %v, want none and a third less", s.Name, s.Reason, s.Offered)
+		}
 	}
 }
 
@@ -103,58 +175,85 @@ slo = ["p99 < 20ms", "errors.rate == 0", "node.utilization.max < 30%"]
 kind = "keys"
 keys = "rl:%d"
 count = 5_000
-rate = "9k/s"
+rate = "3k/s"
 mix = { evalsha = 1 }
-script_time = "10us"
+script_time = "30us"
 `
+
+// compareBackend compares backend with a copy in which old is replaced.
+func compareBackend(t *testing.T, want result.Status, old, new string) *result.Changes {
+	t.Helper()
+	c := compareTexts(t, want, backend, strings.Replace(backend, old, new, 1), "")
+	if slices.Contains(metricsThat(c, differ), metric.Throughput) {
+		t.Errorf("%s to %s: the throughput has changed by more than noise", old, new)
+	}
+	return c
+}
+
+func TestCompareWarnings(t *testing.T) {
+	const loosened = result.ThresholdLoosened
+	for _, test := range []struct {
+		old, new string
+		want     result.ChangeWarning
+	}{
+		{"replicas = 1", "replicas = 0", result.ChangeWarning{Kind: result.ReplicasDropped, Before: 1}},
+		{"zones = 3", "zones = 2",
+			result.ChangeWarning{Kind: result.ZonesDropped, Subject: "cluster.zones", Before: 3, After: 2}},
+		{"zones = 3", "zones = 3, replica_no_failover = true",
+			result.ChangeWarning{Kind: result.FailoverOff, Subject: "cluster.replica_no_failover"}},
+		{"20ms", "2s", result.ChangeWarning{Kind: loosened, Subject: "p99 < 20ms", Replacement: "p99 < 2s"}},
+		{"p99 <", "p99 <=", result.ChangeWarning{Kind: loosened, Subject: "p99 < 20ms", Replacement: "p99 <= 20ms"}},
+		{`"errors.rate == 0", `, "", result.ChangeWarning{Kind: loosened, Subject: "errors.rate == 0"}},
+	} {
+		c := compareBackend(t, result.StatusWarned, test.old, test.new)
+		if got := warningsOf(c); len(got) != 1 || got[0] != test.want || len(c.Approvals) != 1 {
+			t.Errorf("%s to %s: got %+v and %+v, want only %+v", test.old, test.new, got, c.Approvals, test.want)
+		}
+		if test.want.Kind == result.ReplicasDropped {
+			wantSetting(t, c, "cluster.replicas", "1", "0")
+		}
+	}
+	compareBackend(t, result.StatusPassed, "p99 < 20ms", "p99<10ms")
+	compareBackend(t, result.StatusPassed, "seeds = 3", "seeds = 2\nseed = 77")
+}
+
+func TestCompareRegressions(t *testing.T) {
+	c := compareBackend(t, result.StatusFailed, "rl:%d", "{rl}:%d")
+	wantSetting(t, c, "workload.limits.keys", `"rl:%d"`, `"{rl}:%d"`)
+	contains(t, "a hash tag", acceptLines(c), `accept."wide-tag {rl}:*" = "5k keys"`)
+	if !slices.ContainsFunc(c.Strategies[0].NewFindings, func(d result.Diagnostic) bool {
+		return d.Name(result.TagRef) == "rl" && d.Name(result.SlotRef) == "slot 785" && c.Strategies[0].IsHarmful(d)
+	}) {
+		t.Errorf("a hash tag: got the findings %+v", c.Strategies[0].NewFindings)
+	}
+
+	s := compareBackend(t, result.StatusFailed, `"30us"`, `"600us"`).Strategies[0]
+	if got := s.NewlyFailing; len(got) != 1 || got[0].Quantity.Metric != metric.NodeUtilizationMax {
+		t.Errorf("a slower script: %+v have begun to fail, want the limit on CPU", got)
+	}
+	contains(t, "the reason", s.Reason, "EVALSHA")
+
+	c = compareBackend(t, result.StatusFailed, "$100/", "$1000/")
+	m := changeOf(t, c, metric.Cost)
+	if !m.Fails() || m.Before.Mean != 600 || m.After.Mean != 6000 || m.Currency != "$" {
+		t.Errorf("a higher price: got %+v, want $600 to become $6,000", m)
+	}
+
+	s = compareBackend(t, result.StatusFailed, "20ms", "20us").Strategies[0]
+	if got := s.NewlyFailing; len(got) != 1 || got[0].Expr != "p99 < 20us" {
+		t.Errorf("a stricter limit: %+v have begun to fail", got)
+	}
+}
 
 // The first line of a pull request comment says pass or fail, and why.
 func TestPullRequestComment(t *testing.T) {
 	dir := t.TempDir()
-	base := write(t, dir, "base.toml", backend)
-	for _, test := range []struct {
-		old, new string
-		status   exitStatus
-		first    string
-		rest     []string
-	}{
-		{"rl:%d", "{rl}:%d", exitFailed, "Failed: the hash tag {rl} puts 5000 keys in slot 785",
-			[]string{`| workload.limits.keys | "rl:%d" | "{rl}:%d" |`}},
-		{`"10us"`, `"200us"`, exitFailed, "Failed: node.utilization.max &lt; 30% is not met", []string{"EVALSHA"}},
-		{"replicas = 1", "replicas = 0", exitPassed, "Passed with 1 warning: a primary no longer has a replica",
-			[]string{"| cluster.replicas | 1 | 0 |"}},
-		{"zones = 3", "zones = 2", exitPassed, "Passed with 1 warning: availability zones drop from 3 to 2", nil},
-		{"zones = 3", "zones = 3, replica_no_failover = true", exitPassed,
-			"Passed with 1 warning: replicas no longer fail over", nil},
-		{"20ms", "2s", exitPassed,
-			"Passed with 1 warning: the threshold p99 &lt; 20ms was loosened to p99 &lt; 2s", nil},
-		{"p99 < 20ms", "p99 <= 20ms", exitPassed,
-			"Passed with 1 warning: the threshold p99 &lt; 20ms was loosened to p99 &lt;= 20ms", nil},
-		{`"errors.rate == 0", `, "", exitPassed,
-			"Passed with 1 warning: the threshold errors.rate == 0 was removed", nil},
-		{"p99 < 20ms", "p99<10ms", exitPassed, "Passed: no regression", nil},
-		{"seeds = 3", "seeds = 2\nseed = 77", exitPassed, "Passed: no regression", nil},
-		{"$100/", "$1000/", exitFailed, `Failed: monthly cost went from $600 to $6,000`, nil},
-		{"20ms", "20us", exitFailed, "Failed: p99 &lt; 20us is not met", nil},
-	} {
-		changed := write(t, dir, "changed.toml", strings.Replace(backend, test.old, test.new, 1))
-		got := call("compare", "--no-failures", base, changed, "--format", "markdown")
-		if got.status != int(test.status) || !strings.HasPrefix(got.out, "## "+test.first) {
-			t.Errorf("%s to %s: exit status %d, want %d and %q:\n%s%s",
-				test.old, test.new, got.status, test.status, test.first, got.out, got.err)
-		}
-		contains(t, test.new, got.out, test.rest...)
-		if strings.Contains(got.out, "| throughput |") {
-			t.Errorf("%s to %s: the table has a noise row:\n%s", test.old, test.new, got.out)
-		}
-	}
-
-	failing := write(t, dir, "failing.toml", strings.Replace(backend, "20ms", "20us", 1))
+	base, failing := write(t, dir, "base.toml", healthy), write(t, dir, "failing.toml", missesSLO)
 	for first, args := range map[string][]string{
 		"## Still failing: p99":         {"compare", "--no-failures", failing, failing},
 		"**Failed: baseline misses p99": {"run", failing},
 		"**Passed**":                    {"run", base},
-		"**Failed: in failing.toml, baseline misses p99 &lt; 20us": {"run", base, failing},
+		"**Failed: in failing.toml, baseline misses p99 &lt; 1us": {"run", base, failing},
 	} {
 		if got := call(append(args, "--format", "markdown")...); !strings.HasPrefix(got.out, first) {
 			t.Errorf("%v: want the prefix %q:\n%s", args, first, got.out)
@@ -176,28 +275,32 @@ rate = "2k/s"
 mix = { get = 0.5, setex = 0.5 }
 ttl = "1h"
 `
-	dir := t.TempDir()
-	base := write(t, dir, "base.toml", sessions)
-	for _, test := range []struct{ old, new, want string }{
-		{"primaries = 3", "primaries = 2", "cannot fail over with fewer than three primaries"},
-		{"count = 2000", "count = 500", "| stored keys | 2000 | 500 | -75% | lower |"},
-		{"setex = 0.5 }\nttl = \"1h\"", "set = 0.5 }", "Failed: the TTL of s:%d was removed"},
-		{"1h", "5m", "warning: the TTL of s:%d went from 60 minutes to 5 minutes"},
-		{"r7g.xlarge", "r7g.large", "memory in use went from"},
-	} {
-		changed := write(t, dir, "changed.toml", strings.Replace(sessions, test.old, test.new, 1))
-		got := call("compare", "--no-failures", base, changed, "--format", "markdown")
-		contains(t, test.new, got.out+got.err, test.want)
+	compare := func(want result.Status, old, new string) *result.Changes {
+		t.Helper()
+		return compareTexts(t, want, sessions, strings.Replace(sessions, old, new, 1), "")
 	}
-	for name, pair := range map[string][2]string{
-		"renamed workload": {sessions, strings.Replace(sessions, "workload.s", "workload.t", 1)},
-		"no replicas": {strings.Replace(sessions, "replicas = 1", "replicas = 0", 1),
-			strings.Replace(sessions, "3, replicas = 1", "2, replicas = 0", 1)},
-	} {
-		got := call("compare", "--no-failures", write(t, dir, "a.toml", pair[0]), write(t, dir, "b.toml", pair[1]))
-		if got.out == "" || strings.Contains(strings.ToLower(got.out), "warning") {
-			t.Errorf("%s: want no warning, got %s%s", name, got.out, got.err)
-		}
+	got := warningsOf(compare(result.StatusFailed, "primaries = 3", "primaries = 2"))
+	if !slices.Contains(got, result.ChangeWarning{Kind: result.QuorumLost, Before: 3, After: 2}) {
+		t.Errorf("two primaries: got the warnings %+v", got)
+	}
+	m := changeOf(t, compare(result.StatusPassed, "count = 2000", "count = 500"), metric.StoredKeys)
+	if m.Before.Mean != 2000 || m.After.Mean != 500 || m.Change != -0.75 || m.Verdict != result.IsLower {
+		t.Errorf("fewer keys: got %+v", m)
+	}
+	wantTraffic(t, compare(result.StatusFailed, "setex = 0.5 }\nttl = \"1h\"", "set = 0.5 }"),
+		result.TrafficChange{Kind: result.TTLChanged, Level: result.ChangeFails, Pattern: "s:%d", Before: 3600})
+	wantTraffic(t, compare(result.StatusWarned, "1h", "5m"), result.TrafficChange{
+		Kind: result.TTLChanged, Level: result.ChangeWarns, Pattern: "s:%d", Before: 3600, After: 300})
+	regressed := metricsThat(compare(result.StatusFailed, "r7g.xlarge", "r7g.large"), regress)
+	if !slices.Contains(regressed, metric.MemoryUtilizationMax) {
+		t.Errorf("smaller nodes: %v regressed, want the memory in use", regressed)
+	}
+
+	compare(result.StatusPassed, "workload.s", "workload.t")
+	unreplicated := strings.Replace(sessions, "replicas = 1", "replicas = 0", 1)
+	fewer := strings.Replace(unreplicated, "primaries = 3", "primaries = 2", 1)
+	if c := compareTexts(t, result.StatusFailed, unreplicated, fewer, ""); c.HasWarnings() {
+		t.Errorf("two primaries without replicas: got the warnings %+v", warningsOf(c))
 	}
 }
 
@@ -226,35 +329,72 @@ slo = ["recovery_time < 8s"]
 workload.w = { kind = "keys", keys = "product:%d", count = 1000, popularity = "zipf(1.2)", rate = "200/s" }
 `
 
+// recoveryFrom returns how the first strategy recovers from one kind of failure.
+func recoveryFrom(t *testing.T, c *result.Changes, loss result.Loss) result.RecoveryChange {
+	t.Helper()
+	all := c.Strategies[0].Recoveries
+	i := slices.IndexFunc(all, func(r result.RecoveryChange) bool { return r.Loss == loss })
+	if i < 0 {
+		t.Fatalf("the loss of a %s is not among %+v", loss, all)
+	}
+	return all[i]
+}
+
+// failedRecoveries returns the recoveries of the first strategy that fail the comparison.
+func failedRecoveries(c *result.Changes) []result.RecoveryChange {
+	passes := func(r result.RecoveryChange) bool { return !r.Fails }
+	return slices.DeleteFunc(slices.Clone(c.Strategies[0].Recoveries), passes)
+}
+
+// firstOutage returns the first of the failedRecoveries in which the later version does not recover at all.
+func firstOutage(t *testing.T, c *result.Changes) result.RecoveryChange {
+	t.Helper()
+	all := failedRecoveries(c)
+	i := slices.IndexFunc(all, func(r result.RecoveryChange) bool { return !r.After.Recovered })
+	if i < 0 {
+		t.Fatalf("no failure has a lasting outage: %+v", c.Strategies[0].Recoveries)
+	}
+	return all[i]
+}
+
 func TestCompareFailures(t *testing.T) {
 	tier.Slow(t)
 	dir := t.TempDir()
 	base := write(t, dir, "base.toml", zoned)
-	compare := "compare --cache " + t.TempDir() + " " // Each version is simulated only once.
-	slower := regexp.MustCompile(`"fails": *true`)
-	for _, test := range []struct {
-		old, new string
-		status   exitStatus
-		first    string // regular expression
-	}{
-		{"product:", "item:", exitPassed, "Passed: .* the loss of a primary or a zone"},
-		{"replicas = 1", "replicas = 0", exitFailed, "Failed: no recovery .* the busiest primary"},
-		{`node_timeout = "1s"`, `node_timeout = "5s"`, exitFailed, "Failed: recovery in .* the busiest primary"},
-		{"zones = 3", `zones = 3, placement = { "primaries 0 to 2" = "zone 2" }`, exitFailed,
-			"Failed: no recovery .* the worst zone"},
-		{"zones = 3", "zones = 1", exitFailed, "Failed: no node left"},
-		{"zones = 3", "zones = 3, gossip = false", exitPassed, "Passed with 1 warning: .* no longer tested"},
-	} {
-		changed := write(t, dir, "changed.toml", strings.Replace(zoned, test.old, test.new, 1))
-		got := wantStatus(t, test.status, compare+"--format markdown "+base+" "+changed)
-		if !regexp.MustCompile("^## " + test.first).MatchString(got.out) {
-			t.Errorf("%s: want %q, got:\n%s", test.new, test.first, got.out)
-		}
+	cache := "--cache " + t.TempDir() + " " // Each version is simulated only once.
+	compare := func(want result.Status, old, new string) *result.Changes {
+		t.Helper()
+		changed := write(t, dir, "changed.toml", strings.Replace(zoned, old, new, 1))
 		// The reverse is no slower, although it may fail for needing more machines.
-		out := call(strings.Fields(compare + "--format json " + changed + " " + base)...).out
-		if out == "" || slower.MatchString(out) {
-			t.Errorf("undoing %s:\n%s", test.new, out)
+		undone := decode[result.Changes](t, call(strings.Fields("compare --format json "+cache+changed+" "+base)...))
+		if got := failedRecoveries(undone); len(got) > 0 {
+			t.Errorf("undoing %s fails: %+v", new, got)
 		}
+		return wantChanges(t, want, cache+base+" "+changed)
+	}
+
+	renamed := compare(result.StatusPassed, "product:", "item:")
+	recoveryFrom(t, renamed, result.PrimaryLoss)
+	recoveryFrom(t, renamed, result.ZoneLoss)
+	if r := firstOutage(t, compare(result.StatusFailed, "replicas = 1", "replicas = 0")); r.Loss != result.PrimaryLoss {
+		t.Errorf("no replicas: got %+v, want no recovery from the loss of a primary", r)
+	}
+	slower := failedRecoveries(compare(result.StatusFailed, `node_timeout = "1s"`, `node_timeout = "5s"`))
+	if len(slower) == 0 || slower[0].Loss != result.PrimaryLoss ||
+		slices.ContainsFunc(slower, func(r result.RecoveryChange) bool { return !r.After.Recovered }) {
+		t.Errorf("a longer timeout: got %+v, want slower recoveries", slower)
+	}
+	const crowded = `zones = 3, placement = { "primaries 0 to 2" = "zone 2" }`
+	if r := firstOutage(t, compare(result.StatusFailed, "zones = 3", crowded)); r.Loss != result.ZoneLoss ||
+		r.After.OnlyZone {
+		t.Errorf("all primaries in one zone: got %+v, want no recovery from its loss", r)
+	}
+	if r := firstOutage(t, compare(result.StatusFailed, "zones = 3", "zones = 1")); !r.After.OnlyZone {
+		t.Errorf("one zone: got %+v, want no node to be left", r)
+	}
+	got := warningsOf(compare(result.StatusWarned, "zones = 3", "zones = 3, gossip = false"))
+	if len(got) != 1 || got[0].Kind != result.GossipOff {
+		t.Errorf("no gossip: got the warnings %+v", got)
 	}
 }
 
@@ -268,9 +408,13 @@ slo = ["recovery_time < 8s"]
 workload.w = { kind = "keys", keys = "product:%d", count = 1000, rate = "200/s" }`
 	dir := t.TempDir()
 	a, b := write(t, dir, "a.toml", text), write(t, dir, "b.toml", strings.Replace(text, `timeout = "200ms", `, "", 1))
-	got := wantStatus(t, exitFailed, "compare --format markdown "+a+" "+b)
-	contains(t, "the report", got.out, "Failed: no recovery", "the busiest primary's host", "recovery from host loss")
-	wantStatus(t, exitPassed, "compare "+b+" "+a)
+	cache := "--cache " + t.TempDir() + " "
+	c := wantChanges(t, result.StatusFailed, cache+a+" "+b)
+	if r := firstOutage(t, c); r.Loss != result.HostLoss {
+		t.Errorf("got %+v, want no recovery from the loss of a host", r)
+	}
+	contains(t, "the lines", acceptLines(c), "recovery from host loss")
+	wantStatus(t, exitPassed, "compare "+cache+b+" "+a)
 }
 
 // A rename moves popular keys into or out of the zone that the scenario's own event hits.
@@ -287,10 +431,15 @@ func TestCompareZonesWithStuckClients(t *testing.T) {
 	tier.Slow(t)
 	dir := t.TempDir()
 	stuck := strings.Replace(zoned, `, timeout = "200ms", refresh_interval = "1s"`, "", 1)
-	compare := "compare --format markdown --cache " + t.TempDir() + " " + write(t, dir, "base.toml", stuck) + " "
-	got := wantStatus(t, exitPassed, compare+write(t, dir, "same.toml", stuck))
-	contains(t, "unchanged", got.out, "Passed, but neither version recovers", "client.timeout")
+	base := "--cache " + t.TempDir() + " " + write(t, dir, "base.toml", stuck) + " "
+	c := wantChanges(t, result.StatusWarned, base+write(t, dir, "same.toml", stuck))
+	all := c.Strategies[0].Recoveries
+	if i := slices.IndexFunc(all, result.RecoveryChange.NeitherRecovers); c.HasWarnings() || all[i].After.Unserved {
+		t.Errorf("unchanged: got %+v, want stuck clients but no unserved slots or warnings", c)
+	}
 	fewer := write(t, dir, "fewer.toml", strings.Replace(stuck, "zones = 3", "zones = 2", 1))
-	got = wantStatus(t, exitFailed, compare+fewer)
-	contains(t, "two zones", got.out, "Failed: no recovery", "before: all slots served")
+	r := firstOutage(t, wantChanges(t, result.StatusFailed, base+fewer))
+	if r.Loss != result.ZoneLoss || r.Before.Recovered || r.Before.Unserved || !r.After.Unserved {
+		t.Errorf("two zones: got %+v, want unserved slots in place of stuck clients", r)
+	}
 }

@@ -2,12 +2,15 @@ package cli
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
+
+	"hotslot/result"
 )
 
 const application = `
-duration = "200ms"
+duration = "50ms"
 warmup = "0s"
 [workload.app]
 kind = "application"
@@ -38,76 +41,143 @@ func writeApplication(t *testing.T, request string, users ...int) string {
 	return write(t, dir, "app.toml", application)
 }
 
-func TestCompareTraffic(t *testing.T) {
-	base := writeApplication(t, request, 1, 2, 3, 4, 5)
-	const flags, cart = "0,get,flags,,,\n", "0,hget,cart:ID,,,\n"
+type effect = result.TrafficChange
+
+// wantTraffic checks the first change in traffic that has the level of want, which is the one that a report leads with,
+// and returns it. It ignores the command, the pattern and the subject if want has none, and likewise the two numbers.
+func wantTraffic(t *testing.T, c *result.Changes, want effect) effect {
+	t.Helper()
+	all := c.Strategies[0].Traffic
+	i := slices.IndexFunc(all, func(e effect) bool { return e.Level == want.Level })
+	if i < 0 {
+		t.Fatalf("no %s in %+v", want.Level, all)
+	}
+	got := all[i]
+	matches := func(got, want string) bool { return want == "" || got == want }
+	hasNames := matches(got.Command, want.Command) && matches(got.Pattern, want.Pattern) &&
+		matches(got.Subject, want.Subject)
+	hasNumbers := want.Before == 0 && want.After == 0 || got.Before == want.Before && got.After == want.After
+	if got.Kind != want.Kind || !hasNames || !hasNumbers {
+		t.Errorf("got  %+v\nwant %+v", got, want)
+	}
+	return got
+}
+
+const (
+	getFlags = "0,get,flags,,,\n"
+	getCart  = "0,hget,cart:ID,,,\n"
+)
+
+// compareRequest compares request with a copy in which old is replaced, and which other users send.
+func compareRequest(t *testing.T, want result.Status, old, new string) *result.Changes {
+	t.Helper()
+	changed := writeApplication(t, strings.ReplaceAll(request, old, new), 907, 33, 512, 48, 6)
+	return wantChanges(t, want, "--no-failures "+writeApplication(t, request, 1, 2, 3, 4, 5)+" "+changed)
+}
+
+func TestCompareHarmlessTraffic(t *testing.T) {
+	const noted, renamed = result.ChangeNoted, result.PatternRenamed
 	for _, test := range []struct {
 		name, old, new string
-		status         exitStatus
-		want           string
+		status         result.Status
+		want           effect
 	}{
-		{"other IDs", "", "", exitPassed, "## Passed: "},
-		{"another order", request, cart + strings.TrimSuffix(request, cart), exitPassed, "## Passed: "},
-		{"renamed prefix", "page:", "a:v2:", exitPassed,
-			`patterns."a:v2:*" = { count = 2000, popularity = "zipf(1.2)" }`},
-		{"renamed hot key", "flags", "features", exitPassed, "features is compared with the earlier flags"},
-		{"longer TTL", "600", "6000", exitPassed, "warning: the TTL of page:* went from"},
-		{"wide tag", "cart:", "{cart}:", exitFailed, "Failed: the hash tag {cart} puts 5000 keys in one slot"},
-		{"counter", flags, flags + "0,incr,page:views,,,\n", exitFailed, "Failed: INCR on page:views makes a hot key"},
-		{"lost ID", "cart:ID", "cart:0", exitFailed, "Failed: HGET on cart:* makes a hot key"},
-		{"N+1", cart, strings.Repeat(cart, 9), exitFailed,
-			"HGET on cart:* raises the round trips per request from 4 to 12"},
-		{"loop in a script", flags, strings.Repeat("0,get,limit:ID,,,true\n", 200) + flags, exitFailed,
-			"Failed: GET on limit:*"},
-		{"lost TTL", "600", "", exitFailed, "Failed: SET on page:* leaves keys"},
-		{"renamed without TTL", "page:ID,500,600", "html:ID,500,", exitFailed, "Failed: SET on html:* leaves keys"},
-		{"overwritten TTL", cart, cart + "0,set,page:ID,500,,\n", exitFailed, "Failed: SET on page:* leaves keys"},
-		{"TTL in a script", "0,expire,limit:ID,,60,true\n", "", exitFailed, "Failed: INCR on limit:* leaves keys"},
-		{"KEYS", flags, flags + "0,keys,,,,\n", exitFailed,
-			"Failed: the application now sends KEYS (1 command per request)"},
-		{"SCAN", flags, flags + "0,scan,,,,\n", exitFailed, "Failed: the application now sends SCAN"},
-		{"cross-slot", "get,flags", "mget,flags page:ID", exitFailed,
-			"a cluster rejects the new cross-slot MGET on flags"},
-		{"cross-slot transaction", cart, cart + "0,exec,page:ID cart:ID,,,\n", exitFailed, "cross-slot EXEC on page:*"},
-		{"transaction in one slot", cart, cart + "0,exec,cart:ID,,,\n", exitPassed, "## Passed: "},
-		{"undeclared key in a script", flags, "0,get,flags,,,true\n", exitFailed, "cross-slot EVALSHA on limit:*"},
-		{"GETEX PERSIST", cart, cart + "0,getex,page:ID,,persist,\n", exitFailed, "Failed: SET on page:* leaves keys"},
-		{"FLUSHALL", cart, cart + "0,flushall,,,,\n", exitFailed, "Failed: the application now sends FLUSHALL"},
-		{"large values", "500", "5000", exitFailed, "Failed: SET on page:* transfers 5 kB per key instead of 500 B"},
+		{"other IDs", "", "", result.StatusPassed, effect{}},
+		{"another order", request, getCart + strings.TrimSuffix(request, getCart), result.StatusPassed, effect{}},
+		{"transaction in one slot", getCart, getCart + "0,exec,cart:ID,,,\n", result.StatusPassed, effect{}},
+		{"renamed prefix", "page:", "a:v2:", result.StatusWarned, effect{Kind: result.Undeclared,
+			Level: result.ChangeWarns, Subject: `patterns."a:v2:*" = { count = 2000, popularity = "zipf(1.2)" }`}},
+		{"renamed hot key", "flags", "features", result.StatusPassed,
+			effect{Kind: renamed, Level: noted, Pattern: "features", Subject: "flags"}},
+		{"longer TTL", "600", "6000", result.StatusWarned,
+			effect{Kind: result.TTLChanged, Level: result.ChangeWarns, Pattern: "page:*", Before: 600, After: 6000}},
 	} {
 		t.Run(test.name, func(t *testing.T) {
-			changed := writeApplication(t, strings.ReplaceAll(request, test.old, test.new), 907, 33, 512, 48, 6)
-			got := wantStatus(t, test.status, "compare --no-failures --format markdown "+base+" "+changed)
-			contains(t, "the comment", strings.ReplaceAll(got.out, `\`, ""), test.want)
-			if test.status == exitPassed && strings.Contains(got.out, "METRIC") {
-				t.Errorf("a metric changed:\n%s", got.out)
+			c := compareRequest(t, test.status, test.old, test.new)
+			if test.want.Kind != "" {
+				wantTraffic(t, c, test.want)
+			}
+			if got := metricsThat(c, differ); got != nil {
+				t.Errorf("%v changed", got)
 			}
 		})
 	}
 }
 
+func TestCompareHarmfulTraffic(t *testing.T) {
+	leak := effect{Kind: result.KeysLeak, Command: "SET", Pattern: "page:*"}
+	for _, test := range []struct {
+		name, old, new string
+		want           effect
+	}{
+		{"wide tag", "cart:", "{cart}:", effect{Kind: result.WideTag, Subject: "cart", After: 5000}},
+		{"counter", getFlags, getFlags + "0,incr,page:views,,,\n",
+			effect{Kind: result.HotKey, Command: "INCR", Pattern: "page:views"}},
+		{"lost ID", "cart:ID", "cart:0", effect{Kind: result.HotKey, Command: "HGET", Pattern: "cart:*"}},
+		{"N+1", getCart, strings.Repeat(getCart, 9),
+			effect{Kind: result.RoundTrips, Command: "HGET", Pattern: "cart:*", Before: 4, After: 12}},
+		{"loop in a script", getFlags, strings.Repeat("0,get,limit:ID,,,true\n", 200) + getFlags,
+			effect{Kind: result.MoreBytes, Command: "GET", Pattern: "limit:*"}},
+		{"lost TTL", "600", "", leak},
+		{"renamed without TTL", "page:ID,500,600", "html:ID,500,",
+			effect{Kind: result.KeysLeak, Command: "SET", Pattern: "html:*"}},
+		{"overwritten TTL", getCart, getCart + "0,set,page:ID,500,,\n", leak},
+		{"TTL in a script", "0,expire,limit:ID,,60,true\n", "",
+			effect{Kind: result.KeysLeak, Command: "INCR", Pattern: "limit:*"}},
+		{"KEYS", getFlags, getFlags + "0,keys,,,,\n", effect{Kind: result.MoreKeyless, Command: "KEYS", After: 1}},
+		{"SCAN", getFlags, getFlags + "0,scan,,,,\n", effect{Kind: result.MoreKeyless, Command: "SCAN"}},
+		{"cross-slot", "get,flags", "mget,flags page:ID",
+			effect{Kind: result.NewCrossSlot, Command: "MGET", Pattern: "flags"}},
+		{"cross-slot transaction", getCart, getCart + "0,exec,page:ID cart:ID,,,\n",
+			effect{Kind: result.NewCrossSlot, Command: "EXEC", Pattern: "page:*"}},
+		{"undeclared key in a script", getFlags, "0,get,flags,,,true\n",
+			effect{Kind: result.NewCrossSlot, Command: "EVALSHA", Pattern: "limit:*"}},
+		{"GETEX PERSIST", getCart, getCart + "0,getex,page:ID,,persist,\n", leak},
+		{"FLUSHALL", getCart, getCart + "0,flushall,,,,\n", effect{Kind: result.NewFlush, Command: "FLUSHALL"}},
+		{"large values", "500", "5000",
+			effect{Kind: result.LargerValues, Command: "SET", Pattern: "page:*", Before: 500, After: 5000}},
+	} {
+		t.Run(test.name, func(t *testing.T) {
+			test.want.Level = result.ChangeFails
+			wantTraffic(t, compareRequest(t, result.StatusFailed, test.old, test.new), test.want)
+		})
+	}
+}
+
 func TestCompareTrafficByDegree(t *testing.T) {
-	const scan, keys, cart = "0,scan,,,,\n", "0,keys,,,,\n", "0,hget,cart:ID,,,\n"
+	const scan, keys, fails, warns = "0,scan,,,,\n", "0,keys,,,,\n", result.ChangeFails, result.ChangeWarns
+	compare := func(want result.Status, before, after string) *result.Changes {
+		t.Helper()
+		return wantChanges(t, want, "--no-failures --fail-on-warnings "+
+			writeApplication(t, before, 1, 2, 3, 4, 5)+" "+writeApplication(t, after, 1, 2, 3, 4, 5))
+	}
 	for _, test := range []struct {
 		before, after string
-		status        exitStatus
-		want          string
+		want          effect
 	}{
-		{request + scan, request + scan + scan, exitFailed, "SCAN (2 commands per request instead of 1)"},
-		{request + keys, request + keys + scan, exitFailed, "Failed: the application now sends SCAN"},
-		{"0,set,page:ID,9,60,\n0,set,page:0,9,,\n", "0,set,page:ID,9,,\n0,set,page:0,9,60,\n", exitFailed,
-			"Failed: SET on page:* leaves keys"},
-		{request, request + "0,set,note:ID,9,,\n", exitFailed, "SET on note:* leaves keys that never expire"},
-		{cart, cart + "0,rpush,log,9,,\n", exitFailed, "RPUSH on log adds elements that nothing removes"},
-		{"0,set,page:ID,10,60,\n", "0,set,page:ID,100,60,\n", exitFailed, "transfers 100 B per key instead of 10 B"},
-		{request, strings.TrimSuffix(request, cart), exitFailed, "the test no longer uses cart:*"},
-		{request + request + request, request, exitFailed, "requests = 5 looks out of date"},
-		{request + scan, request + scan, exitPassed, "Passed: no regression"},
+		{request + scan, request + scan + scan,
+			effect{Kind: result.MoreKeyless, Level: fails, Command: "SCAN", Before: 1, After: 2}},
+		{request + keys, request + keys + scan, effect{Kind: result.MoreKeyless, Level: fails, Command: "SCAN"}},
+		{"0,set,page:ID,9,60,\n0,set,page:0,9,,\n", "0,set,page:ID,9,,\n0,set,page:0,9,60,\n",
+			effect{Kind: result.KeysLeak, Level: fails, Command: "SET", Pattern: "page:*"}},
+		{request, request + "0,set,note:ID,9,,\n",
+			effect{Kind: result.KeysLeak, Level: fails, Command: "SET", Pattern: "note:*"}},
+		{"0,set,page:ID,10,60,\n", "0,set,page:ID,100,60,\n",
+			effect{Kind: result.LargerValues, Level: warns, Before: 10, After: 100}},
+		{request, strings.TrimSuffix(request, getCart),
+			effect{Kind: result.PatternGone, Level: warns, Pattern: "cart:*"}},
+		{request + request + request, request, // A third of the commands are left.
+			effect{Kind: result.TestLength, Level: warns, Before: 5, After: 1.66666667}},
 	} {
-		got := wantStatus(t, test.status, "compare --no-failures --fail-on-warnings --format markdown "+
-			writeApplication(t, test.before, 1, 2, 3, 4, 5)+" "+writeApplication(t, test.after, 1, 2, 3, 4, 5))
-		contains(t, "the comment", strings.ReplaceAll(got.out, `\`, ""), test.want)
+		wantTraffic(t, compare(result.StatusFailed, test.before, test.after), test.want)
 	}
+	pushed := compare(result.StatusFailed, getCart, getCart+"0,rpush,log,9,,\n").Strategies[0].Traffic
+	if !slices.ContainsFunc(pushed, func(e effect) bool {
+		return e.Kind == result.ElementsLeak && e.Level == fails && e.Command == "RPUSH" && e.Pattern == "log"
+	}) {
+		t.Errorf("got %+v, want a list that grows forever", pushed)
+	}
+	compare(result.StatusPassed, request+scan, request+scan)
 }
 
 func TestUndeclaredPattern(t *testing.T) {
@@ -121,15 +191,14 @@ func TestUndeclaredPattern(t *testing.T) {
 		"20 commands and 20 round trips for 5 requests",
 		"[workload.app-basket]",
 	)
-	const compare = "compare --no-failures --fail-on-warnings "
-	contains(
-		t,
-		"a new pattern",
-		wantStatus(t, exitFailed, compare+writeApplication(t, request, 1, 2, 3, 4, 5)+" "+file).out,
-		"Failed: no size is declared for basket:* (warnings count as failures)",
-	)
-	contains(t, "an old pattern", wantStatus(t, exitPassed, compare+file+" "+file).out,
-		"Passed: no regression", "no size is declared for basket:*")
+	const flags = "--no-failures --fail-on-warnings "
+	c := wantChanges(t, result.StatusFailed, flags+writeApplication(t, request, 1, 2, 3, 4, 5)+" "+file)
+	wantTraffic(t, c, effect{Kind: result.Undeclared, Level: result.ChangeWarns, Pattern: "basket:*"})
+	if c.Strategies[0].Fails() {
+		t.Errorf("got %+v, want only a warning", c.Approvals)
+	}
+	c = wantChanges(t, result.StatusPassed, flags+file+" "+file)
+	wantTraffic(t, c, effect{Kind: result.Undeclared, Level: result.ChangeNoted, Pattern: "basket:*"})
 }
 
 // A capped list does not grow in the simulation, so only the recording shows that it loses its cap.
@@ -139,9 +208,14 @@ func TestCappedList(t *testing.T) {
 	if got := wantStatus(t, exitPassed, "run --duration 400ms "+capped); strings.Contains(got.out, "grow") {
 		t.Error(got.out)
 	}
-	got := wantStatus(t, exitFailed, "compare "+capped+" "+writeApplication(t, push, 1, 2, 3, 4, 5))
-	contains(t, "the comment", got.out, "Failed: LPUSH on feed adds elements that nothing removes: 2000 per second",
-		"no failover tests added", "if each takes 10 B", `accept."no-trim feed" = "1 element per request"`)
+	c := wantChanges(t, result.StatusFailed, capped+" "+writeApplication(t, push, 1, 2, 3, 4, 5))
+	got := wantTraffic(t, c,
+		effect{Kind: result.ElementsLeak, Level: result.ChangeFails, Command: "LPUSH", Pattern: "feed"})
+	if got.Rate != 2000 || got.ByteRate != 10*2000 || c.Strategies[0].Recoveries != nil {
+		t.Errorf("got %+v and %+v, want 2000 elements of 10 bytes per second, and no failover tests",
+			got, c.Strategies[0].Recoveries)
+	}
+	contains(t, "the lines", acceptLines(c), `accept."no-trim feed" = "1 element per request"`)
 }
 
 func TestLongerTrim(t *testing.T) {
@@ -150,8 +224,9 @@ func TestLongerTrim(t *testing.T) {
 		write(t, dir, "traffic.csv", "time,command,key,elements\n0,lpush,feed,1\n0,ltrim,feed,"+length+"\n")
 		return write(t, dir, "app.toml", application)
 	}
-	got := wantStatus(t, exitPassed, "compare --no-failures "+trimmedTo("50")+" "+trimmedTo("5000"))
-	contains(t, "the comment", got.out, "warning: feed is now trimmed to 5000 elements instead of 50")
-	got = wantStatus(t, exitFailed, "compare --no-failures "+trimmedTo("50")+" "+trimmedTo("4294967295")) // 0 -1
-	contains(t, "the comment", got.out, "feed is no longer trimmed")
+	base := "--no-failures " + trimmedTo("50") + " "
+	wantTraffic(t, wantChanges(t, result.StatusWarned, base+trimmedTo("5000")),
+		effect{Kind: result.LongerTrim, Level: result.ChangeWarns, Pattern: "feed", Before: 50, After: 5000})
+	wantTraffic(t, wantChanges(t, result.StatusFailed, base+trimmedTo("4294967295")), // LTRIM feed 0 -1
+		effect{Kind: result.LongerTrim, Level: result.ChangeFails, Pattern: "feed", Before: 50})
 }

@@ -41,7 +41,9 @@ func TestConflictingInvocations(t *testing.T) {
 func TestCommandsFitInMemory(t *testing.T) {
 	t.Chdir(t.TempDir())
 	write(t, ".", "a.toml", strings.Replace(overloaded, "primaries = 1", "primaries = 1000", 1))
-	for _, line := range []string{"capacity a.toml", "advise a.toml", "compare a.toml a.toml"} {
-		contains(t, line, call(strings.Fields(line+" --max-memory 1MB")...).err, "one run needs about")
-	}
+	withFakeClock(t, func(t *testing.T) {
+		for _, line := range []string{"capacity a.toml", "advise a.toml", "compare a.toml a.toml"} {
+			contains(t, line, call(strings.Fields(line+" --max-memory 1MB")...).err, "one run needs about")
+		}
+	})
 }

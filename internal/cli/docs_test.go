@@ -2,10 +2,11 @@ package cli
 
 import (
 	"errors"
+	"io/fs"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 
@@ -14,6 +15,8 @@ import (
 	"github.com/spf13/cobra/doc"
 
 	"hotslot/internal/testutil/golden"
+	"hotslot/internal/testutil/tier"
+	"hotslot/reports/plots"
 )
 
 // guides returns the contents of README.md, CONTRIBUTING.md and docs, keyed by path.
@@ -37,68 +40,105 @@ func guides(t *testing.T) map[string]string {
 // TestCommandsInGuides parses every command line in the documentation.
 func TestCommandsInGuides(t *testing.T) {
 	commands := regexp.MustCompile("(?:^    |`|\\| |/)simulate ([^`#|>\n]+)")
-	found := 0
+	found := map[string]bool{}
 	for path, text := range guides(t) {
 		for line := range strings.Lines(text) {
 			for _, command := range commands.FindAllStringSubmatch(line, -1) {
-				found++
+				if found[command[1]] {
+					continue
+				}
+				found[command[1]] = true
 				if err := parseCommandLine(shellWords(strings.TrimSpace(command[1]))); err != nil {
 					t.Errorf("%s: simulate %s: %v", path, command[1], err)
 				}
 			}
 		}
 	}
-	if found < 10 {
-		t.Errorf("%d commands found", found)
+	if len(found) < 10 {
+		t.Errorf("%d commands found", len(found))
 	}
 }
 
 // TestQuotedOutput follows the README and the tutorials as a reader would. It adds each TOML snippet to the file
-// that was last named in bold, and runs each command that is followed by its output. Run it with -rewrite to
-// update that output. The output of --details is an excerpt, and has to be updated by hand.
+// that was last named in bold, and runs each command that is followed by its output. Run it in the slow tier with
+// -rewrite to update that output and the README's charts. The output of --details is an excerpt, and has to be updated
+// by hand.
 func TestQuotedOutput(t *testing.T) {
-	t.Parallel()
-	step := regexp.MustCompile(`\*\*(\S+\.toml)\*\*|` + "```toml\n([^`]*)```|" +
-		"(?:    (?:go run ./cmd/)?simulate (.*)\n\n)?```text\n([^`]*)```")
-	paths, _ := filepath.Glob("../../docs/tutorials/*.md")
-	for _, path := range append(paths, "../../README.md", "../../docs/reference/report.md") {
-		dir, file, contents := t.TempDir(), "unnamed.toml", ""
-		page := step.ReplaceAllStringFunc(fileContent(t, path), func(match string) string {
-			m := step.FindStringSubmatch(match)
-			name, snippet, command, quoted := m[1], m[2], m[3], m[4]
-			switch {
-			case name != "":
-				file, contents = name, ""
-			case snippet != "":
-				contents += snippet
-				write(t, dir, file, contents)
-			case command == "":
-				t.Errorf("%s: no command precedes the output:\n%s", path, quoted)
-			case strings.Contains(command, "--details"):
-				contains(t, command, outputIn(t, dir, command), strings.Split(quoted, "\n")...)
-			default:
-				return strings.TrimSuffix(match, quoted+"```") + outputIn(t, dir, command) + "```"
+	const quick = "first-failover.md" // The other pages simulate millions of operations.
+	root, err := filepath.Abs("../..")
+	if err != nil {
+		t.Fatal(err)
+	}
+	pages, _ := fs.Glob(os.DirFS(root), "docs/tutorials/*.md")
+	for _, page := range append(pages, "README.md", "docs/reference/report.md") {
+		path := filepath.Join(root, page)
+		t.Run(filepath.Base(path), func(t *testing.T) {
+			if filepath.Base(path) != quick {
+				tier.Slow(t)
 			}
-			return match
+			t.Chdir(t.TempDir())
+			if err := os.CopyFS("scenarios", os.DirFS(filepath.Join(root, "scenarios"))); err != nil {
+				t.Fatal(err)
+			}
+			golden.File(t, path, followPage(t, fileContent(t, path)))
+			if page == "README.md" {
+				checkChartsInReadme(t, root)
+			}
 		})
-		golden.File(t, path, page)
 	}
 }
 
-// outputIn runs a command line in dir, which also gets the example scenarios, and returns its standard output.
-func outputIn(t *testing.T, dir, line string) string {
-	t.Helper()
-	err := os.CopyFS(filepath.Join(dir, "scenarios"), os.DirFS("../../scenarios"))
-	if err != nil && !errors.Is(err, os.ErrExist) {
+// followPage takes the steps of a page in the working directory, and returns the page with the actual outputs.
+func followPage(t *testing.T, page string) string {
+	step := regexp.MustCompile(`\*\*(\S+\.toml)\*\*|` + "```toml\n([^`]*)```|" +
+		"(?:    (?:go run ./cmd/)?simulate (.*)\n\n)?```text\n([^`]*)```")
+	m, cache := newMain(), t.TempDir() // A tutorial runs most of its strategies several times.
+	m.Env = func(name string) string { return map[string]string{cacheEnv: cache}[name] }
+	outputOf := func(command string) string {
+		got := m.call(t.Context(), shellWords(command)...)
+		if got.out == "" {
+			t.Fatalf("simulate %s: %s", command, got.err)
+		}
+		return got.out
+	}
+	file, contents := "unnamed.toml", ""
+	return step.ReplaceAllStringFunc(page, func(match string) string {
+		parts := step.FindStringSubmatch(match)
+		name, snippet, command, quoted := parts[1], parts[2], parts[3], parts[4]
+		switch {
+		case name != "":
+			file, contents = name, ""
+		case snippet != "":
+			contents += snippet
+			write(t, ".", file, contents)
+		case command == "":
+			t.Errorf("no command precedes the output:\n%s", quoted)
+		case strings.Contains(command, "--details"):
+			contains(t, command, outputOf(command), strings.Split(quoted, "\n")...)
+		default:
+			return strings.TrimSuffix(match, quoted+"```") + outputOf(command) + "```"
+		}
+		return match
+	})
+}
+
+// checkChartsInReadme checks that the README in root shows the charts of the result that its first command has saved.
+// It uses SVG because PNG files differ slightly between architectures.
+func checkChartsInReadme(t *testing.T, root string) {
+	r, err := readResult("out")
+	if err != nil {
 		t.Fatal(err)
 	}
-	cmd := exec.CommandContext(t.Context(), "simulate", shellWords(line)...)
-	cmd.Dir = dir
-	out, err := cmd.Output()
-	if len(out) == 0 {
-		t.Fatalf("simulate %s: %v", line, err)
+	charts := plots.ForResult(r)
+	for _, name := range []string{"throughput", "p99"} {
+		svg, err := charts[slices.IndexFunc(charts, func(c *plots.Chart) bool { return c.Name == name })].SVG()
+		if err != nil {
+			t.Fatal(err)
+		}
+		path := "docs/images/hot-counter-" + name + ".svg"
+		golden.File(t, filepath.Join(root, path), string(svg))
+		contains(t, "README.md", fileContent(t, filepath.Join(root, "README.md")), "]("+path+")")
 	}
-	return string(out)
 }
 
 // TestCommandReference checks that docs/reference/cli.md matches the help.

@@ -117,6 +117,7 @@ func fixHotCounter(t *testing.T, server *realserver.Server, growth string) {
 }
 
 func TestBenchRunsTheExamples(t *testing.T) {
+	t.Parallel()
 	nodes := realserver.Programs(t)[0].StartDefaultCluster(t)
 	for name, c := range map[string]struct{ fix, set string }{
 		"hot-counter":    {"split-counter", "catalog.count=100"},

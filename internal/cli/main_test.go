@@ -4,12 +4,16 @@ import (
 	"bufio"
 	"bytes"
 	"context"
+	"encoding/json"
 	"fmt"
+	"image/png"
 	"os"
 	"os/exec"
 	"path/filepath"
+	"runtime/debug"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/rogpeppe/go-internal/testscript"
@@ -17,6 +21,7 @@ import (
 	_ "hotslot" // provides the engine's source code
 	"hotslot/internal/engine/enginesource"
 	"hotslot/internal/run/experiment"
+	"hotslot/reports/plots"
 )
 
 // tiny is a scenario with a few thousand operations and a threshold that passes.
@@ -104,7 +109,53 @@ func TestMain(m *testing.M) {
 		fmt.Println("canceled")
 		select {}
 	}
-	testscript.Main(m, map[string]func(){"simulate": func() { os.Exit(Execute(enginesource.Provider.EngineSource())) }})
+	testscript.Main(suite{m}, map[string]func(){
+		"simulate": func() { os.Exit(Execute(enginesource.Provider.EngineSource())) },
+	})
+}
+
+// A suite runs the tests with settings that do not apply when the test binary acts as the command.
+type suite struct{ *testing.M }
+
+func (s suite) Run() int {
+	debug.SetGCPercent(400) // Each simulation leaves megabytes of garbage on a small heap.
+	renderCharts = renderWithoutPixels
+	return s.M.Run()
+}
+
+const pngSignature = "\x89PNG"
+
+// renderWithoutPixels is like [plots.Render], but each PNG file holds only its signature and the chart's title.
+func renderWithoutPixels(charts []*plots.Chart) (files []plots.File, err error) {
+	for _, c := range charts {
+		svg, err := c.SVG()
+		if err != nil {
+			return nil, err
+		}
+		files = append(files,
+			plots.File{Name: c.Name + ".svg", Data: svg},
+			plots.File{Name: c.Name + ".png", Data: []byte(pngSignature + c.Title)})
+	}
+	return files, nil
+}
+
+// withFakeClock runs test on a clock that advances only while every goroutine waits, so that no timer depends on
+// the speed of the machine.
+func withFakeClock(t *testing.T, test func(*testing.T)) {
+	synctest.Test(t, func(t *testing.T) {
+		test(t)
+		time.Sleep(time.Minute) // The goroutine that polls the memory ends at its next tick.
+	})
+}
+
+// decode returns the value that a command has printed as JSON.
+func decode[T any](t *testing.T, got outcome) *T {
+	t.Helper()
+	value := new(T)
+	if err := json.Unmarshal([]byte(got.out), value); err != nil {
+		t.Fatalf("%v in the output %.200q\n%s", err, got.out, got.err)
+	}
+	return value
 }
 
 // process returns a command that runs the test binary in the given role; see
@@ -136,6 +187,18 @@ func TestProcess(t *testing.T) {
 	}
 	if want := call("slot", "{user:7}:cart").out; string(out) != want {
 		t.Errorf("printed %q, want %q", out, want)
+	}
+}
+
+// The tests that call the command in their own process draw no pixels.
+func TestProcessDrawsCharts(t *testing.T) {
+	t.Parallel()
+	dir := t.TempDir()
+	if out, err := process(t, "main", "run", write(t, dir, "a.toml", tiny), "--out", dir).CombinedOutput(); err != nil {
+		t.Fatalf("%v: %s", err, out)
+	}
+	if _, err := png.DecodeConfig(strings.NewReader(fileContent(t, filepath.Join(dir, "p99.png")))); err != nil {
+		t.Error(err)
 	}
 }
 

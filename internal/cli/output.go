@@ -98,6 +98,9 @@ func writeOutputs(dir outdir.Dir, outputs []output, charts []*plots.Chart) ([]st
 	return dir.Write(files)
 }
 
+// renderCharts is a variable so that tests can skip the PNG files, which take most of the time of a small run.
+var renderCharts = plots.Render
+
 // renderOutputs returns the files of the outputs, followed by those of the charts.
 func renderOutputs(outputs []output, charts []*plots.Chart) (files []outdir.File, err error) {
 	for _, o := range outputs {
@@ -107,7 +110,7 @@ func renderOutputs(outputs []output, charts []*plots.Chart) (files []outdir.File
 		}
 		files = append(files, outdir.File{Name: o.name, Data: b.Bytes()})
 	}
-	images, err := plots.Render(charts)
+	images, err := renderCharts(charts)
 	for _, image := range images {
 		files = append(files, outdir.File{Name: image.Name, Data: image.Data})
 	}

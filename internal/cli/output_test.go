@@ -35,8 +35,9 @@ func fileContent(t *testing.T, path string) string {
 // inScratchDir changes to a new directory that holds the scenarios a.toml and b.toml.
 func inScratchDir(t *testing.T) {
 	t.Chdir(t.TempDir())
-	write(t, ".", "a.toml", tiny)
-	write(t, ".", "b.toml", tiny, failing)
+	shorter := strings.NewReplacer(`"200ms"`, `"50ms"`, `"50ms"`, `"10ms"`).Replace(tiny)
+	write(t, ".", "a.toml", shorter)
+	write(t, ".", "b.toml", shorter, failing)
 }
 
 func TestOutRefusesToReplaceOtherFiles(t *testing.T) {
@@ -85,7 +86,7 @@ func TestEventsReplacesOnlyTimelines(t *testing.T) {
 	}
 	write(t, ".", "dying.toml", dying)
 	for range 2 {
-		wantStatus(t, exitPassed, "run dying.toml --out new/out --events new/out/events.jsonl")
+		wantStatus(t, exitPassed, "run dying.toml -n 1 -s baseline --out new/out --events new/out/events.jsonl")
 	}
 	contains(t, "timeline", fileContent(t, "new/out/events.jsonl"), "election-won")
 	for _, events := range []string{"out", "out/a", "out/a/report.md"} {

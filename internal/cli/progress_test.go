@@ -17,7 +17,7 @@ func TestProgressOnlyOnTerminal(t *testing.T) {
 	for _, args := range [][]string{
 		{"run", file}, {"run", file, "--shard", "1/1", "--out", t.TempDir()},
 		{"capacity", file, "--strategy", "baseline", "--vary", "cluster.primaries=1..2"},
-		{"advise", file}, {"compare", file, file}, {"trace", file},
+		{"advise", file}, {"compare", file, file, "--no-failures"}, {"trace", file},
 	} {
 		for _, live := range []bool{false, true} {
 			m := newMain()

@@ -164,15 +164,15 @@ func TestDump(t *testing.T) {
 		if !slices.Equal(o.Dumps, want) {
 			t.Errorf("dumps %+v", o.Dumps)
 		}
-		told := result.Dump{Strategy: "s", Node: "n", Command: "w", Text: "told\r\n"}
+		told := result.Dump{Strategy: "s", Node: "n", Command: "w", Text: "one\r\ntwo\n"}
 		return &result.Result{Strategies: []result.Strategy{{Name: "s"}}, Dumps: []result.Dump{told}}, nil
 	}
 	got := m.call(context.Background(), "run", file, "--dump", `t=1.5s,node="replica 1.0",what="cluster info"`,
 		"--dump", "t=2s,node=all,what=info replication")
-	contains(t, "output", got.out, "s, n at 0: w\ntold\n")
+	contains(t, "output", got.out, "s, n at 0: w\none\ntwo\n")
 	got = m.call(context.Background(), "run", file, "--quiet",
 		"--dump", `t=1.5s,node="replica 1.0",what="cluster info"`, "--dump", "t=2s,node=all,what=info replication")
-	if want := "told\r\n"; got.out != want {
+	if want := "one\r\ntwo\n"; got.out != want {
 		t.Errorf("with --quiet, stdout is %q, want %q", got.out, want)
 	}
 	for word, want := range map[string]string{
@@ -294,7 +294,7 @@ func TestOutputIsDeterministic(t *testing.T) {
 	dir := t.TempDir()
 	file := write(t, dir, "tiny.toml", tiny)
 	for _, format := range formats {
-		args := []string{"run", file, "--format", format}
+		args := []string{"run", file, "--duration", "20ms", "--set", "warmup=0s", "--format", format}
 		if format != htmlFormat { // HTML supports only one result
 			args = append(args, file)
 		}

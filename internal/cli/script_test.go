@@ -1,12 +1,13 @@
 package cli
 
 import (
-	"errors"
+	"encoding/json"
 	"fmt"
 	"os"
-	"os/exec"
 	"path/filepath"
+	"regexp"
 	"strconv"
+	"strings"
 	"testing"
 
 	"github.com/rogpeppe/go-internal/testscript"
@@ -14,40 +15,73 @@ import (
 	"hotslot/internal/testutil/tier"
 )
 
-// TestScripts runs the scripts in testdata/script. Each starts in a directory
-// that holds only tiny.toml and the script's own files.
+// TestScripts runs the scripts in testdata/script. Each starts in a directory that holds only tiny.toml and the
+// script's own files. Besides the commands of package testscript, they can use status and json.
 func TestScripts(t *testing.T) {
-	t.Parallel()
-	testscript.Run(t, testscript.Params{
-		Dir:  "testdata/script",
-		Cmds: map[string]func(*testscript.TestScript, bool, []string){"status": statusCmd},
-		Condition: func(name string) (bool, error) {
-			if name != "slow" {
-				return false, fmt.Errorf("unknown condition %q", name)
-			}
-			return tier.Pick(t, false, true), nil
-		},
-		Setup: func(env *testscript.Env) error {
-			return os.WriteFile(filepath.Join(env.WorkDir, "tiny.toml"), []byte(tiny), 0o644)
-		},
+	tier.Files(t, "testdata/script", "*.txtar", func(t *testing.T, file string) {
+		testscript.Run(t, testscript.Params{
+			Files:       []string{file},
+			WorkdirRoot: t.TempDir(),
+			Cmds:        map[string]func(*testscript.TestScript, bool, []string){"status": statusCmd, "json": jsonCmd},
+			Setup: func(env *testscript.Env) error {
+				t.Chdir(env.WorkDir) // for statusCmd
+				return os.WriteFile(filepath.Join(env.WorkDir, "tiny.toml"), []byte(tiny), 0o644)
+			},
+		})
 	})
 }
 
-// statusCmd implements "status N program args...", which runs a program and
-// checks its exit status. After a usage error, standard output must be empty.
+// statusCmd implements "status N simulate args...", which runs the command and checks its exit status. After a
+// usage error, standard output must be empty. Unlike exec, it starts no process, which makes it much faster.
 func statusCmd(ts *testscript.TestScript, negated bool, args []string) {
-	if negated || len(args) < 2 {
-		ts.Fatalf("usage: status N program args...")
+	if negated || len(args) < 2 || args[1] != "simulate" {
+		ts.Fatalf("usage: status N simulate args...")
 	}
-	got, err := 0, ts.Exec(args[1], args[2:]...)
-	if exitErr, ok := errors.AsType[*exec.ExitError](err); ok {
-		got, err = exitErr.ExitCode(), nil
+	got := call(args[2:]...)
+	fmt.Fprint(ts.Stdout(), got.out)
+	fmt.Fprint(ts.Stderr(), got.err)
+	if strconv.Itoa(got.status) != args[0] {
+		ts.Fatalf("exit status %d, want %s", got.status, args[0])
 	}
-	ts.Check(err)
-	if strconv.Itoa(got) != args[0] {
-		ts.Fatalf("exit status %d, want %s", got, args[0])
-	}
-	if got == int(exitUsage) && ts.ReadFile("stdout") != "" {
+	if got.status == int(exitUsage) && got.out != "" {
 		ts.Fatalf("a usage error wrote to standard output")
 	}
+}
+
+// jsonCmd implements "json PATH REGEXP", which checks a value in the JSON on standard output. PATH is a list of keys
+// separated by dots. It selects an element of an array by its index or its name, or all of them with "*". REGEXP must
+// match all of the selected values, joined by spaces.
+func jsonCmd(ts *testscript.TestScript, negated bool, args []string) {
+	if negated || len(args) != 2 {
+		ts.Fatalf("usage: json PATH REGEXP")
+	}
+	var document any
+	ts.Check(json.Unmarshal([]byte(ts.ReadFile("stdout")), &document))
+	got := strings.Join(selectValues(document, strings.Split(args[0], ".")), " ")
+	matches, err := regexp.MatchString("^(?:"+args[1]+")$", got)
+	ts.Check(err)
+	if !matches {
+		ts.Fatalf("%s is %q", args[0], got)
+	}
+}
+
+// selectValues returns the values at a path in a decoded JSON value, as text.
+func selectValues(value any, path []string) (selected []string) {
+	if len(path) == 0 {
+		return []string{fmt.Sprint(value)}
+	}
+	switch value := value.(type) {
+	case map[string]any:
+		if field, ok := value[path[0]]; ok {
+			return selectValues(field, path[1:])
+		}
+	case []any:
+		for i, element := range value {
+			object, _ := element.(map[string]any)
+			if path[0] == "*" || path[0] == strconv.Itoa(i) || path[0] == object["name"] {
+				selected = append(selected, selectValues(element, path[1:])...)
+			}
+		}
+	}
+	return selected
 }

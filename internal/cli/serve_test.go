@@ -36,6 +36,9 @@ func TestServe(t *testing.T) {
 		t.Errorf("the session printed\n%s%s\nand its replay\n%s%s", served.out, served.err, replayed.out, replayed.err)
 	}
 
+	saved := onFreePorts(t, "", "serve", file, "--duration", "1s", "--speed", "100", "--out", t.TempDir())
+	contains(t, "notes", saved.err, "report.html")
+
 	l, err := net.Listen("tcp", "127.0.0.1:"+realserver.FreePort())
 	if err != nil {
 		t.Fatal(err)
@@ -52,10 +55,9 @@ func TestServe(t *testing.T) {
 // No machine simulates this load at that speed.
 func TestServeReportsLag(t *testing.T) {
 	tier.Slow(t)
-	dir := t.TempDir()
-	file := write(t, dir, "s.toml", "workload.w = { kind = 'keys', keys = 'k:%d', count = 100, rate = '100k/s' }")
-	got := onFreePorts(t, "", "serve", file, "--duration", "20s", "--speed", "100", "--out", filepath.Join(dir, "out"))
-	contains(t, "notes", got.err, "behind the clock", "report.html")
+	const busy = "workload.w = { kind = 'keys', keys = 'k:%d', count = 100, rate = '100k/s' }"
+	got := onFreePorts(t, "", "serve", write(t, t.TempDir(), "s.toml", busy), "--duration", "20s", "--speed", "100")
+	contains(t, "notes", got.err, "behind the clock")
 }
 
 func TestDrill(t *testing.T) {

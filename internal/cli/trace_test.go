@@ -4,6 +4,8 @@ import (
 	"encoding/xml"
 	"strings"
 	"testing"
+
+	"hotslot/internal/testutil/tier"
 )
 
 // eventful is a scenario that migrates a busy slot and then kills the slot's new owner.
@@ -61,8 +63,11 @@ func TestTraceOfFailures(t *testing.T) {
 	contains(t, "an operation that fails", call("trace", file, "--set", "client.retries=0", "--at", "3.5s").out,
 		"never succeeds")
 	contains(t, "a quiet moment", call("trace", file, "--load", "0.01", "--at", "200ms").out, "The reply arrives")
-	contains(t, "a large cluster", call("trace", file, "--set", "cluster.primaries=60", "--format", "json").out,
-		"is promoted.", "FAILOVER_AUTH_ACK")
+	t.Run("large cluster", func(t *testing.T) {
+		tier.Slow(t)
+		contains(t, "the trace", call("trace", file, "--set", "cluster.primaries=60", "--format", "json").out,
+			"is promoted.", "FAILOVER_AUTH_ACK")
+	})
 }
 
 // With --key, only operations on that key are traced.
