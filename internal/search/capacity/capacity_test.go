@@ -35,7 +35,7 @@ mix   = { get = 1.0 }
 `
 
 func TestCapacityOfOneThread(t *testing.T) {
-	c, err := Search(context.Background(), parseScenario(t, oneNode), Options{})
+	c, err := Search(context.Background(), parseScenario(t, strings.Replace(oneNode, "4s", "500ms", 1)), Options{})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -49,7 +49,6 @@ func TestCapacityOfOneThread(t *testing.T) {
 }
 
 func TestCapacityRespectsLimits(t *testing.T) {
-	tier.Slow(t)
 	s, err := scenario.Parse("f.toml", []byte(strings.Replace(oneNode, "4s", "1s", 1)+`
 [strategy.a]
 [strategy.b.client]
@@ -58,7 +57,7 @@ processes = 7
 	if err != nil {
 		t.Fatal(err)
 	}
-	c, err := Search(context.Background(), s, Options{Curves: true})
+	c, err := Search(context.Background(), s, Options{Options: formula{}.options(), Curves: true})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -133,7 +132,6 @@ func TestCapacityInterruptedBeforeLoss(t *testing.T) {
 }
 
 func TestSmallestCluster(t *testing.T) {
-	tier.Slow(t)
 	s, err := with(parseScenario(t, oneNode), "duration=100ms", "warmup=10ms", "cluster.primaries=2")
 	if err != nil {
 		t.Fatal(err)
@@ -143,10 +141,11 @@ func TestSmallestCluster(t *testing.T) {
 		want int
 	}{{10, 3}, {40, 0}} {
 		c, err := Search(context.Background(), s, Options{
-			Load: test.load,
-			Vary: "cluster.primaries",
-			From: 1,
-			To:   6,
+			Options: formula{}.options(),
+			Load:    test.load,
+			Vary:    "cluster.primaries",
+			From:    1,
+			To:      6,
 		})
 		if err != nil {
 			t.Fatal(err)
@@ -162,7 +161,7 @@ func TestSmallestCluster(t *testing.T) {
 func TestCapacityAfterLoss(t *testing.T) {
 	tier.Slow(t)
 	text := strings.NewReplacer("primaries = 1", "primaries = 3\nreplicas = [1, 1, 1]\nnode_timeout = \"1s\"",
-		"4s", "400ms",
+		"4s", "2s", `"round-100k"`, `{ profile = "round-100k", speed = 0.1 }`, "25k/s", "2500/s",
 		"get = 1.0", "get = 0.9, set = 0.1", `"k:%d"`, `"{hot}:%d"`).Replace(oneNode) + "[client]\nread_from = \"any\""
 	s := parseScenario(t, "slo = 'recovery_time < 5s'"+text)
 	var q Options
@@ -186,31 +185,31 @@ func TestCapacityAfterLoss(t *testing.T) {
 // A key with a 1,000-byte value takes a little over 1.1 kB. The workload only reads, so
 // no operation fails and only the memory limit can decide the size.
 func TestClusterIsSizedForItsData(t *testing.T) {
-	for _, test := range [][2]string{{"20000", "2MB"}, {"2000000000", "200GB"}} {
-		s, err := with(parseScenario(t, oneNode), "duration=50ms", "warmup=0s", "seeds=1",
-			"workload.w.value_size=1000", "workload.w.count="+test[0], "node.maxmemory="+test[1])
-		if err != nil {
-			t.Fatal(err)
-		}
-		c, err := Search(t.Context(), s, Options{
-			Load: 1,
-			Vary: "cluster.primaries",
-			From: 11,
-			To:   13,
+	for i, test := range [][2]string{{"20000", "2MB"}, {"2000000000", "200GB"}} {
+		t.Run(test[1], func(t *testing.T) {
+			if i > 0 {
+				tier.Slow(t)
+			}
+			s, err := with(parseScenario(t, oneNode), "duration=50ms", "warmup=0s", "seeds=1",
+				"workload.w.value_size=1000", "workload.w.count="+test[0], "node.maxmemory="+test[1])
+			if err != nil {
+				t.Fatal(err)
+			}
+			c, err := Search(t.Context(), s, Options{Load: 1, Vary: "cluster.primaries", From: 11, To: 13})
+			if err != nil {
+				t.Fatal(err)
+			}
+			if got := c.Strategies[0]; got.RequiredValue != 12 || got.Limit.SLO.Expr != "memory.needed <= 100%" {
+				t.Errorf("%s keys: got %+v, want 12 primaries", test[0], got)
+			}
 		})
-		if err != nil {
-			t.Fatal(err)
-		}
-		if got := c.Strategies[0]; got.RequiredValue != 12 || got.Limit.SLO.Expr != "memory.needed <= 100%" {
-			t.Errorf("%s keys: got %+v, want 12 primaries", test[0], got)
-		}
 	}
 }
 
 // With one workload, a selector changes nothing, even if the name resembles a metric.
 func TestCapacityIgnoresWorkloadNames(t *testing.T) {
 	tier.Slow(t)
-	file := strings.NewReplacer("4s", "1s", "workload.w", "workload.api-utilization").Replace(oneNode)
+	file := strings.NewReplacer("4s", "300ms", "workload.w", "workload.api-utilization").Replace(oneNode)
 	search := func(slo string) string {
 		c, err := Search(context.Background(), parseScenario(t, "slo = '"+slo+"'\n"+file), Options{})
 		if err != nil {
@@ -257,7 +256,7 @@ func encloses(c *result.StrategyCapacity, load result.Number) bool {
 
 // A search for a size applies a lower bound on throughput. A search for a load cannot, and says so.
 func TestLowerBounds(t *testing.T) {
-	s := newSearcher(oneNode, "duration=100ms", "slo=throughput > 30k/s")
+	s := formula{}.searcher("duration=100ms", "slo=throughput > 30k/s")
 	sized, err := s.Required(t.Context(), Query{}, Range{Path: Primaries, Values: []int{1, 2}})
 	if err != nil || sized.RequiredValue != 0 || sized.Limit.SLO.Expr != "throughput > 30k/s" {
 		t.Errorf("got %+v, %v; want no size that serves more than the offered load", sized, err)

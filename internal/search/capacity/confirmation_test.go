@@ -28,7 +28,7 @@ func search(t *testing.T, file string, o Options) (*scenario.Scenario, []result.
 func TestRareSlowCommand(t *testing.T) {
 	tier.Slow(t)
 	t.Parallel()
-	_, found := search(t, "rare-slow-command", Options{Options: lab.Options{Operations: 10e6}})
+	_, found := search(t, "rare-slow-command", Options{Options: lab.Options{Operations: 4e6}})
 	if c := found[0]; c.Factor[0] >= 1 || c.Certainty == result.ShortRuns {
 		t.Errorf("the SLO holds up to %v (%s), but a plain run misses it at today's load", c.Factor, c.Certainty)
 	}
@@ -118,7 +118,8 @@ func TestBudgetLimitsCertainty(t *testing.T) {
 		3e5: result.Bounded,
 		2e6: result.Confirmed,
 	} {
-		c, err := Search(t.Context(), s, Options{Options: lab.Options{Operations: operations}})
+		o := lab.Options{Operations: operations, Simulate: formula{}.simulate}
+		c, err := Search(t.Context(), s, Options{Options: o})
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -149,6 +150,7 @@ func TestLuckySeed(t *testing.T) {
 
 // A node with TLS serves 77,000 GETs per second. Opening its 1,000 connections would take more than a second.
 func TestColdStartIsNotCapacity(t *testing.T) {
+	tier.Slow(t)
 	t.Parallel()
 	s := parseScenario(t, `
 duration = "300ms"

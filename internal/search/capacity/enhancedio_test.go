@@ -2,6 +2,8 @@ package capacity
 
 import (
 	"testing"
+
+	"hotslot/internal/testutil/tier"
 )
 
 // largeNode has slow sockets, to keep its runs small. A GET takes 1 ms without enhanced I/O, and a sixth
@@ -25,13 +27,18 @@ func TestAnswerIsRepeatedWithoutEnhancedIO(t *testing.T) {
 		{"shards for a high load", Options{Vary: Primaries, From: 1, To: 3, Load: 15}, false},
 		{"shards for a low load", Options{Vary: Primaries, From: 1, To: 3, Load: 1}, true},
 	} {
-		c, err := Search(t.Context(), parseScenario(t, largeNode), tt.options)
-		if err != nil {
-			t.Fatal(err)
-		}
-		a := c.Strategies[len(c.Strategies)-1].EnhancedIO
-		if a == nil || a.Check == nil || a.Check.SLO.IsMet() != tt.wantHolds {
-			t.Errorf("%s: the assumption is %+v, want a run that passes: %v", tt.name, a, tt.wantHolds)
-		}
+		t.Run(tt.name, func(t *testing.T) {
+			if tt.options.Vary == "" {
+				tier.Slow(t)
+			}
+			c, err := Search(t.Context(), parseScenario(t, largeNode), tt.options)
+			if err != nil {
+				t.Fatal(err)
+			}
+			a := c.Strategies[len(c.Strategies)-1].EnhancedIO
+			if a == nil || a.Check == nil || a.Check.SLO.IsMet() != tt.wantHolds {
+				t.Errorf("the assumption is %+v, want a run that passes: %v", a, tt.wantHolds)
+			}
+		})
 	}
 }

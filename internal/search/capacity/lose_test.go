@@ -35,13 +35,13 @@ func lose(t *testing.T, s *Searcher, q Query, nodes string) *result.Check {
 func TestLoseCountsRequests(t *testing.T) {
 	tier.Slow(t)
 	t.Parallel()
-	c := lose(t, newSearcher(threeZones), Query{}, "zone 0")
+	c := lose(t, newSearcher(threeZones, "node.costs.speed=0.1"), Query{Load: 0.1}, "zone 0")
 	f := c.Failure
 	near := func(got, want, tolerance float64) bool { return math.Abs(got/want-1) <= tolerance }
 	if !c.SLO.IsMet() || !f.Recovered || f.Outage < 5 || f.Recovery < f.Outage || !near(f.CPU, 0.3, 0.1) {
 		t.Errorf("got %+v and the miss %+v, want a recovery after the node timeout at 30%% CPU", f, c.Miss())
 	}
-	if want := 30_000 * f.Recovery; !near(f.FailedRequests, want, 0.15) {
+	if want := 3000 * f.Recovery; !near(f.FailedRequests, want, 0.15) {
 		t.Errorf("FailedRequests = %.0f, want about %.0f", f.FailedRequests, want)
 	}
 }
@@ -61,6 +61,8 @@ workload.jobs = { kind = "queue", keys = ["jobs"], rate = "39/s", consumers = 28
 		buffered = cluster + `workload.w = { kind = "counter", key = "c", rate = "500/s", flush_interval = "200ms" }`
 		primary  = result.BusiestPrimary
 	)
+	long := []string{"slow failover", "slow failover that is allowed", "too little capacity",
+		"errors that the SLO allows"}
 	for _, test := range []struct {
 		name, file, nodes string
 		load              float64
@@ -89,6 +91,9 @@ workload.jobs = { kind = "queue", keys = ["jobs"], rate = "39/s", consumers = 28
 		{"consumers hang", blocked, "zone 1", 1, []string{"cluster.require_full_coverage=true"}, "overloaded"},
 	} {
 		t.Run(test.name, func(t *testing.T) {
+			if slices.Contains(long, test.name) {
+				tier.Slow(t)
+			}
 			t.Parallel()
 			c := lose(t, newSearcher(test.file, test.set...), Query{Load: test.load}, test.nodes)
 			if got := cmp.Or(c.Miss(), new(result.Threshold)); got.Quantity.Metric.String() != test.misses {

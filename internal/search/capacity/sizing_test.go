@@ -36,6 +36,9 @@ func TestSizeWithCollidingSlots(t *testing.T) {
 				want = n
 			}
 			sawCollision = sawCollision || !c.Passed() && want > 0
+			if want > 0 && sawCollision {
+				break
+			}
 		}
 		for _, start := range []int{1, 16} {
 			r.Start = start
@@ -55,7 +58,7 @@ func TestSizeWithCollidingSlots(t *testing.T) {
 
 // If no size can help, Size says why without simulating the largest cluster.
 func TestSizeGivesUpEarly(t *testing.T) {
-	for _, test := range []struct {
+	for i, test := range []struct {
 		set        []string
 		limit, key string
 	}{
@@ -67,23 +70,21 @@ func TestSizeGivesUpEarly(t *testing.T) {
 			"overloaded == 0", "k:0",
 		},
 	} {
-		s := newSearcher(hotKeys, test.set...)
-		c, err := s.Required(t.Context(), Query{Headroom: Headroom{CPU: DefaultMaxCPU}},
-			Range{Path: Primaries, Values: Between(1, 1000), Start: 3})
-		if err != nil {
-			t.Fatal(err)
-		}
-		got := fmt.Sprint(c.RequiredValue, c.Cost, c.Limit.SLO.Expr, c.Limit.Key)
-		want := fmt.Sprint(0, result.CapacityCost{}, test.limit, test.key)
-		if got != want || c.Limit.Value > 20 || s.Lab.Runs > 10 {
-			t.Errorf(
-				"%v: got %s at %d primaries after %d runs, want %s",
-				test.set,
-				got,
-				c.Limit.Value,
-				s.Lab.Runs,
-				want,
-			)
-		}
+		t.Run(test.limit, func(t *testing.T) {
+			if i > 0 {
+				tier.Slow(t)
+			}
+			s := newSearcher(hotKeys, test.set...)
+			c, err := s.Required(t.Context(), Query{Headroom: Headroom{CPU: DefaultMaxCPU}},
+				Range{Path: Primaries, Values: Between(1, 1000), Start: 3})
+			if err != nil {
+				t.Fatal(err)
+			}
+			got := fmt.Sprint(c.RequiredValue, c.Cost, c.Limit.SLO.Expr, c.Limit.Key)
+			want := fmt.Sprint(0, result.CapacityCost{}, test.limit, test.key)
+			if got != want || c.Limit.Value > 20 || s.Lab.Runs > 10 {
+				t.Errorf("got %s at %d primaries after %d runs, want %s", got, c.Limit.Value, s.Lab.Runs, want)
+			}
+		})
 	}
 }

@@ -3,9 +3,11 @@ package capacity
 import (
 	"fmt"
 	"math"
+	"strings"
 	"testing"
 
 	"hotslot/internal/run/experiment"
+	"hotslot/internal/run/lab"
 	"hotslot/internal/testutil/tier"
 	"hotslot/result"
 )
@@ -22,18 +24,21 @@ workload.w = { kind = "keys", keys = "k:%d", count = 100, rate = "3500/s" }`
 // A cluster that simply saturates needs one plain run besides the six that confirm its maximum. A chart needs more, but
 // does not change the answer.
 func TestPlainRunsOfASearch(t *testing.T) {
-	tier.Slow(t)
 	t.Parallel()
+	file, o := strings.Replace(slowNode, "3500/s", "70k/s", 1), formula{}.options()
+	if isSimulated := tier.Pick(t, false, true); isSimulated {
+		file, o = slowNode, lab.Options{}
+	}
 	var found []result.StrategyCapacity
 	var runs []int
 	for _, curves := range []bool{false, true} {
-		c, err := Search(t.Context(), parseScenario(t, slowNode), Options{Curves: curves})
+		c, err := Search(t.Context(), parseScenario(t, file), Options{Options: o, Curves: curves})
 		if err != nil {
 			t.Fatal(err)
 		}
 		found, runs = append(found, c.Strategies[0]), append(runs, c.Runs)
 	}
-	s := newSearcher(slowNode)
+	s := NewSearcher(lab.New(o), parseScenario(t, file))
 	if _, err := s.MaxThroughput(t.Context(), Query{Fidelity: Estimated}); err != nil {
 		t.Fatal(err)
 	}
@@ -68,8 +73,9 @@ func TestLoadsToConfirm(t *testing.T) {
 
 // With many seeds, runs near the limit are often inconclusive. Such a run is no upper bound.
 func TestUpperBoundFails(t *testing.T) {
+	tier.Slow(t)
 	t.Parallel()
-	for seed := range tier.Pick(t, 1, 3) {
+	for seed := range 3 {
 		s := newSearcher(slowNode, "seeds=5", "duration=1s", "slo=p99 < 5ms", fmt.Sprint("seed=", 10+10*seed))
 		c, err := s.MaxThroughput(t.Context(), Query{})
 		if err != nil || c.NoLoadPasses() || c.IsUnlimited() {
