@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"hotslot/internal/testutil/tier"
 	"hotslot/result"
 )
 
@@ -22,7 +23,7 @@ func variant(t *testing.T, name string, oldNew ...string) *result.Strategy {
 			t.Fatalf("%s does not contain %s", name, pair[0])
 		}
 	}
-	r, _ := run(t, name+".toml", []byte(strings.NewReplacer(oldNew...).Replace(string(text))))
+	r := run(t, name+".toml", []byte(strings.NewReplacer(oldNew...).Replace(string(text))))
 	return &r.Strategies[0]
 }
 
@@ -40,7 +41,8 @@ func TestLeadingFindingOfVariants(t *testing.T) {
 		{"burst-on-one-tag", []string{"5000", "2", "15_000", "2", "= 100", "= 200_000"}, "slow-command"},
 		{"idle-hot-tag", []string{"count = 50", "count = 1"}, "hot-key"},
 		{"redirects-after-handover", []string{"p99 < 1.2ms", "p90 < 1.2ms"}, "redirects"},
-		{"slowest-of-many-nodes", []string{"size    = 150", "size = 8", "450us", "330us"}, "split-batches"},
+		{"slowest-of-many-nodes", []string{"size    = 150", "size = 8", "450us", "330us", "500ms", "2s", "200ms", "1s"},
+			"split-batches"},
 		{"refresh-lock", []string{"pool = {", "pool = { blocking = true,"}, "topology-queries"},
 		{"one-busy-primary", []string{"40_000", "1"}, "hot-key"},
 		{"short-node-timeout", []string{`"500ms"`, `"15s"`}, "fork"},
@@ -99,17 +101,17 @@ func TestFindingExplainsOnlyTheObjectivesThatItTouches(t *testing.T) {
 	}
 }
 
-func TestVariantsWithoutAFinding(t *testing.T) {
-	for _, test := range []struct {
-		file   string
-		oldNew []string
-	}{
-		{"one-busy-primary", []string{"105k/s", "10k/s"}},
-		{"replica-frees-old-data", []string{"[node]", "[node]\nreplica_lazy_flush = true"}},
-	} {
-		if got := variant(t, test.file, test.oldNew...).Cause(); got != nil {
-			t.Errorf("%s with %q: got %q, want no finding", test.file, test.oldNew, got.Message)
-		}
+func TestLightLoadOnOnePrimaryIsNoFinding(t *testing.T) {
+	if got := variant(t, "one-busy-primary", "105k/s", "10k/s").Cause(); got != nil {
+		t.Errorf("got %q, want no finding", got.Message)
+	}
+}
+
+func TestLazyFlushDoesNotBlockTheReplica(t *testing.T) {
+	tier.Slow(t)
+	s := variant(t, "slow/replica-frees-old-data", "[node]", "[node]\nreplica_lazy_flush = true")
+	if got := s.Cause(); got != nil {
+		t.Errorf("got %q, want no finding", got.Message)
 	}
 }
 

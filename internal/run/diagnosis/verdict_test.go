@@ -2,7 +2,6 @@ package diagnosis_test
 
 import (
 	"os"
-	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
@@ -10,45 +9,50 @@ import (
 
 	"hotslot/internal/run/experiment"
 	"hotslot/internal/scenario"
+	"hotslot/internal/testutil/tier"
 	"hotslot/reports"
 	"hotslot/result"
 )
 
-var expectation = regexp.MustCompile(`(?m)^# (Cause|Says|Never): (.*)$`)
+var expectation = regexp.MustCompile(`(?m)^# (Cause|Verdict|Says|Never): (.*)$`)
 
-// TestVerdicts runs each incident in testdata. A comment "# Cause: RULE" gives the leading cause
-// of the first strategy, and each "# Says: TEXT" gives text that the report must contain, in any
-// case. "# Never: TEXT" gives text that it must not contain.
+// TestVerdicts runs each incident in testdata. A comment "# Cause: RULE" gives the leading cause of the first strategy,
+// and "# Verdict: STRATEGY VERDICT" says whether a strategy meets the SLO. Each "# Says: TEXT" gives text that the
+// report must contain, in any case. "# Never: TEXT" gives text that it must not contain.
 func TestVerdicts(t *testing.T) {
-	files, err := filepath.Glob("testdata/*.toml")
-	if err != nil || len(files) == 0 {
-		t.Fatal("no scenarios in testdata", err)
-	}
-	for _, file := range files {
-		t.Run(strings.TrimSuffix(filepath.Base(file), ".toml"), func(t *testing.T) {
-			t.Parallel()
-			text, err := os.ReadFile(file)
-			if err != nil {
-				t.Fatal(err)
+	tier.Files(t, "testdata", "*.toml", func(t *testing.T, file string) {
+		t.Parallel()
+		text, err := os.ReadFile(file)
+		if err != nil {
+			t.Fatal(err)
+		}
+		r := run(t, file, text)
+		report := reportOn(t, r)
+		for _, m := range expectation.FindAllStringSubmatch(string(text), -1) {
+			if !holds(m[1], m[2], r, report) {
+				t.Errorf("%s is not met by the report:\n%s", m[0], report)
 			}
-			r, report := run(t, file, text)
-			cause := r.Strategies[0].Cause()
-			for _, m := range expectation.FindAllStringSubmatch(string(text), -1) {
-				says := strings.Contains(strings.ToLower(report), strings.ToLower(m[2]))
-				if m[1] == "Cause" && (cause == nil || string(cause.Rule) != m[2]) || m[1] == "Says" && !says ||
-					m[1] == "Never" && says {
-					t.Errorf("%s is not met by the report:\n%s", m[0], report)
-				}
-			}
-			checkAccounts(t, &r.Strategies[0])
-			checkSettings(t, &r.Strategies[0])
-		})
-	}
+		}
+		checkAccounts(t, &r.Strategies[0])
+		checkSettings(t, &r.Strategies[0])
+	})
 }
 
-// run simulates a scenario with one seed. It returns the result, and the text report with each
-// run of white space replaced by one space.
-func run(t *testing.T, file string, text []byte) (*result.Result, string) {
+// holds reports whether r and its report meet an expectation.
+func holds(kind, want string, r *result.Result, report string) bool {
+	switch kind {
+	case "Cause":
+		cause := r.Strategies[0].Cause()
+		return cause != nil && string(cause.Rule) == want
+	case "Verdict":
+		name, verdict, _ := strings.Cut(want, " ")
+		return string(r.Strategy(name).SLO.Verdict) == verdict
+	}
+	return strings.Contains(strings.ToLower(report), strings.ToLower(want)) == (kind == "Says")
+}
+
+// run simulates a scenario with one seed.
+func run(t *testing.T, file string, text []byte) *result.Result {
 	t.Helper()
 	s, err := scenario.Parse(file, append([]byte("seeds = 1\n"), text...), scenario.Options{})
 	if err != nil {
@@ -58,11 +62,17 @@ func run(t *testing.T, file string, text []byte) (*result.Result, string) {
 	if err != nil {
 		t.Fatal(err)
 	}
+	return r
+}
+
+// reportOn returns the text report on r, with each run of white space replaced by one space.
+func reportOn(t *testing.T, r *result.Result) string {
+	t.Helper()
 	var report strings.Builder
 	if err := reports.Text(&report, r, reports.Style{}); err != nil {
 		t.Fatal(err)
 	}
-	return r, strings.Join(strings.Fields(report.String()), " ")
+	return strings.Join(strings.Fields(report.String()), " ")
 }
 
 // checkAccounts verifies that every failed operation has a cause, and that the profile accounts
@@ -90,12 +100,13 @@ func checkAccounts(t *testing.T, s *result.Strategy) {
 
 // Waking 50 readers takes less time than a typical operation, which is not worth a sentence.
 func TestBriefBlockingIsNotReported(t *testing.T) {
-	r, report := run(t, "f.toml", []byte(`duration = "1s"
+	r := run(t, "f.toml", []byte(`duration = "200ms"
+warmup = "50ms"
 cluster.primaries = 1
 workload.push = { kind = "keys", keys = "events", rate = "2k/s", mix = { xadd = 1 } }
 workload.read = { kind = "keys", keys = "events", workers = 50, mix = { xread = 1 } }`))
 	if cause := r.Strategies[0].Cause(); cause != nil {
-		t.Errorf("got the cause %+v, want none, in report:\n%s", cause, report)
+		t.Errorf("got the cause %+v, want none, in report:\n%s", cause, reportOn(t, r))
 	}
 }
 
