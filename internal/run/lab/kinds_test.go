@@ -1,6 +1,8 @@
 package lab
 
 import (
+	"hash/crc32"
+	"path/filepath"
 	"testing"
 
 	"hotslot/internal/scenario"
@@ -10,8 +12,12 @@ import (
 
 // Whatever a scenario states, each kind of run must be a valid variant of it.
 func TestEveryKindOfRunIsValid(t *testing.T) {
+	const sampleEvery = 8 // The quick tier has about one file in this many.
 	for _, dir := range []string{"../../../scenarios", "../../../testdata/scenarios"} {
 		tier.Files(t, dir, "*.toml", func(t *testing.T, file string) {
+			if crc32.ChecksumIEEE([]byte(filepath.Base(file)))%sampleEvery != 0 {
+				tier.Slow(t)
+			}
 			s, err := scenario.Read(file, scenario.Options{})
 			if err != nil {
 				t.Fatal(err)
