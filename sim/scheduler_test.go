@@ -366,6 +366,7 @@ func (r restless) Wake(now Time) { r.s.SetAlarm(0, now) }
 
 func TestStalledClockPanics(t *testing.T) {
 	s := NewScheduler[int]()
+	s.woken = wakeupsPerCheck - 1000 // Skip most of the wait for the first check.
 	s.SetAlarm(s.Register(restless{s}), 0)
 	defer func() {
 		if r := recover(); r != ErrStalled {

@@ -80,7 +80,7 @@ func TestHitRatioUnderZipf(t *testing.T) {
 	const keys = 20_000
 	for _, theta := range tier.Pick(t, []float64{0.99}, []float64{0.8, 0.99, 1.2}) {
 		accesses := trace(t, keys, 600_000, theta)
-		for _, entries := range []int{100, 1000, 5000} {
+		for _, entries := range tier.Pick(t, []int{1000}, []int{100, 1000, 5000}) {
 			want := che(keys, entries, theta)
 			lru := hitRatio(newStore(&Config{Entries: entries}), accesses)
 			if math.Abs(lru-want) > 0.01*want {

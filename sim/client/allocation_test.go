@@ -45,7 +45,10 @@ func TestAttemptsAllocateNothing(t *testing.T) {
 		load := new(steadyLoad)
 		c.Processes, c.MaxRedirects, c.InitialSlotMap, c.OnMoved = 4, 5, client.SlotMapCurrent, client.MovedPatch
 		c.ReadFrom = cmp.Or(c.ReadFrom, client.FromAny)
-		const length = time.Second // long enough for retransmissions, which take at least 200 ms
+		length := 200 * time.Millisecond
+		if c.Timeout > 0 {
+			length = time.Second // long enough for retransmissions, which take at least 200 ms
+		}
 		cl := cluster.New(cluster.Config{
 			Topology:  client.Topology{Primaries: 2, Replicas: 1},
 			Client:    c,

@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"hotslot/internal/testutil/tier"
 	"hotslot/sim"
 	"hotslot/sim/fault"
 	"hotslot/sim/gossip"
@@ -35,7 +36,8 @@ var (
 // are reassigned.
 func TestClusterInfoIsConsistent(t *testing.T) {
 	replies, down, suspects, open := 0, 0, 0, 0
-	for seed := range uint64(4) {
+	seeds := tier.Pick(t, 1, 4)
+	for seed := range uint64(seeds) {
 		c := idleConfig(seed, time.Second, 40*time.Second)
 		c.Events = []fault.Event{
 			{Name: "kill", When: at(3), Do: fault.DoKill, Nodes: selectNodes(fault.AtPrimary, 0), For: 8 * time.Second},
@@ -73,7 +75,7 @@ func TestClusterInfoIsConsistent(t *testing.T) {
 			}
 		}
 	}
-	if replies < 3000 || down < 100 || suspects < 50 || open < 100 {
+	if replies < 750*seeds || down < 25*seeds || 2*suspects < 25*seeds || open < 25*seeds {
 		t.Errorf("too little coverage: %d replies, %d with the cluster down, %d PFAIL flags, %d with unassigned slots",
 			replies, down, suspects, open)
 	}

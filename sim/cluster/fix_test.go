@@ -4,6 +4,7 @@ import (
 	"testing"
 	"time"
 
+	"hotslot/internal/testutil/tier"
 	"hotslot/sim"
 	"hotslot/sim/checker"
 	"hotslot/sim/client"
@@ -41,6 +42,9 @@ func TestFix(t *testing.T) {
 	for _, version := range []string{"redis-3.0", "redis-6.2", "redis-7.0", "redis-8", "valkey-8.0", "valkey-9"} {
 		for _, m := range interruptions {
 			t.Run(version+"/"+m.name, func(t *testing.T) {
+				if version != "redis-7.0" && version != "valkey-9" {
+					tier.Slow(t)
+				}
 				before := runInterrupted(t, version, m, 1, false)
 				if p := before.LocateKeys(); p.Duplicated > 0 || p.Missing > 0 || p.Stranded == 0 {
 					t.Errorf("before the fix: got %+v, want only stranded keys", p)

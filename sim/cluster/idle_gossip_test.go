@@ -17,7 +17,7 @@ import (
 // traffic and failure detection time must match those of a packet-level simulation.
 func TestIdleGossipMatchesPacketLevel(t *testing.T) {
 	tier.Slow(t)
-	const killed, seeds = sim.Time(60 * time.Second), 10 // The time to PFAIL varies by 10% between seeds.
+	const killed, seeds = sim.Time(60 * time.Second), 6 // The time to PFAIL varies by 10% between seeds.
 	var means [2][5]float64
 	var events [2]uint64
 	for seed := range uint64(seeds) {

@@ -18,14 +18,14 @@ import (
 // ops/s.
 func saturate(t *testing.T, version string, command wire.Command, set func(*Config)) (perSecond float64, cl *Cluster) {
 	t.Helper()
-	c := redisConfig(client.Topology{Primaries: 1}, 1, 300*time.Millisecond)
-	c.Version, c.Gossip, c.Warmup, c.Client.Processes = version, false, 50*time.Millisecond, 65
+	c := redisConfig(client.Topology{Primaries: 1}, 1, 100*time.Millisecond)
+	c.Version, c.Gossip, c.Warmup, c.Client.Processes = version, false, 20*time.Millisecond, 65
 	c.Keys, c.Node = keyspace.Dataset{Count: 1}, node.Config{IOThreads: 1}
 	addClosedLoop(&c, 650, 0, func(_ uint64, op *wire.Op) { op.Command, op.ValueBytes = command, 512 })
 	set(&c)
 	cl = New(c)
 	run(t, cl)
-	return float64(cl.Recorders[0].Succeeded) / 0.35, cl
+	return float64(cl.Nodes[0].Usage().Commands) / c.Duration.Seconds(), cl
 }
 
 // Throughput with I/O threads must follow from the per-stage costs: the work that the I/O

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"hotslot/internal/scenario/schema"
+	"hotslot/internal/testutil/tier"
 	"hotslot/sim"
 	"hotslot/sim/cache"
 	"hotslot/sim/checker"
@@ -153,7 +154,7 @@ func (s *historySpy) Missed(copy uint32) sim.Time {
 // With random cache settings and faults, every operation must be accounted for, records
 // of cached values must not leak, and runs must be deterministic.
 func TestRandomCacheConfigs(t *testing.T) {
-	for seed := range uint64(20) {
+	for seed := range tier.Pick[uint64](t, 10, 20) {
 		build := func() *Cluster { return randomCacheCluster(t, seed, func(*Config) {}) }
 		a, b := build(), build()
 		run(t, a)

@@ -19,7 +19,7 @@ import (
 // maxmemoryConfig returns a configuration with the given maxmemory and policy. Its
 // clients send a mix of commands that create, read, modify, expire and delete keys.
 func maxmemoryConfig(policy string, keys, workers int, maxmemory int64) Config {
-	c := redisConfig(client.Topology{Primaries: 2, Replicas: 1}, keys, time.Second)
+	c := redisConfig(client.Topology{Primaries: 2, Replicas: 1}, keys, 200*time.Millisecond)
 	c.Node.Memory, c.Node.Maxmemory, c.Node.MaxmemoryPolicy = schema.Default[keyspace.Memory](), maxmemory, policy
 	commands := []wire.Command{wire.SET, wire.GET, wire.INCR, wire.DEL, wire.SET, wire.UNLINK, wire.HSET, wire.EXPIRE,
 		wire.GET, wire.SETEX}

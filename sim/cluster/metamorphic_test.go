@@ -18,6 +18,8 @@ import (
 // TestIrrelevantSettings changes settings that should have no effect, and checks that the
 // latency histogram and its breakdown are identical.
 func TestIrrelevantSettings(t *testing.T) {
+	baseline := New(mixedConfig(t))
+	run(t, baseline)
 	for _, tt := range []struct {
 		name      string
 		change    func(*Config)
@@ -48,8 +50,6 @@ func TestIrrelevantSettings(t *testing.T) {
 		}},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
-			baseline := New(mixedConfig(t))
-			run(t, baseline)
 			config := mixedConfig(t)
 			tt.change(&config)
 			changed := New(config)

@@ -41,7 +41,8 @@ func TestProxyCapacity(t *testing.T) {
 		cached        bool
 		want          float64 // throughput, in multiples of 1/t
 	}{{1, 0, false, 1}, {4, 0, false, 4}, {4, 8, false, 4}, {16, 4, false, 4}, {1, 0, true, 2}} {
-		cl := newCacheCluster(t, workloads.Spec{Count: 100, Rate: 300_000, Mix: gets}, 1, 300*time.Millisecond,
+		want := test.want / 50e-6
+		cl := newCacheCluster(t, workloads.Spec{Count: 100, Rate: 3 * want, Mix: gets}, 1, 300*time.Millisecond,
 			func(c *Config) {
 				p := addProxy(c, 1, test.workers, 50*time.Microsecond)
 				p.Cores = test.cpus
@@ -51,7 +52,7 @@ func TestProxyCapacity(t *testing.T) {
 			})
 		run(t, cl)
 		r := cl.Recorders[0]
-		got, want := float64(r.Latency.Count())/0.3, test.want/50e-6
+		got := float64(r.Latency.Count()) / 0.3
 		if math.Abs(got-want) > 0.01*want {
 			t.Errorf("%+v: %.0f ops/s, want %.0f", test, got, want)
 		}
@@ -62,20 +63,24 @@ func TestProxyCapacity(t *testing.T) {
 // ρ/(2(1-ρ)) service times (Pollaczek-Khinchine).
 func TestProxyQueueingDelay(t *testing.T) {
 	const service = 25 * time.Microsecond
-	for _, load := range []float64{0.1, 0.5, 0.7} {
-		cl := newCacheCluster(t, workloads.Spec{Count: 100, Rate: load / service.Seconds(), Mix: gets}, 1,
-			10*time.Second,
-			func(c *Config) {
-				p := addProxy(c, 1, 1, 2*service)
-				p.Cache.Entries, p.Cache.Warm, p.Cache.Cost = 100, new(true), 0
-			})
-		run(t, cl)
-		h := cl.Recorders[0].Latency
-		got := h.Sum().Proxy.Seconds() / float64(h.Count()) / service.Seconds()
-		want := 1 + load/(2*(1-load))
-		if math.Abs(got-want) > 0.02*want {
-			t.Errorf("utilization %v: mean time in the proxy = %.3f service times, want %.3f", load, got, want)
-		}
+	for load, length := range map[float64]time.Duration{0.1: time.Second, 0.5: 4 * time.Second, 0.7: 10 * time.Second} {
+		t.Run(fmt.Sprint("load=", load), func(t *testing.T) {
+			if load > 0.5 { // The mean converges slowly.
+				tier.Slow(t)
+			}
+			cl := newCacheCluster(t, workloads.Spec{Count: 100, Rate: load / service.Seconds(), Mix: gets}, 1, length,
+				func(c *Config) {
+					p := addProxy(c, 1, 1, 2*service)
+					p.Cache.Entries, p.Cache.Warm, p.Cache.Cost = 100, new(true), 0
+				})
+			run(t, cl)
+			h := cl.Recorders[0].Latency
+			got := h.Sum().Proxy.Seconds() / float64(h.Count()) / service.Seconds()
+			want := 1 + load/(2*(1-load))
+			if math.Abs(got-want) > 0.02*want {
+				t.Errorf("mean time in the proxy = %.3f service times, want %.3f", got, want)
+			}
+		})
 	}
 }
 

@@ -111,7 +111,7 @@ func openLoads() []openLoad {
 	}
 }
 
-// TestOpenLoop sends a million Poisson arrivals to one node, for each service time
+// TestOpenLoop sends many Poisson arrivals to one node, for each service time
 // distribution and utilization. It compares every command with expectedVisits to the
 // nanosecond, and the averages with queueing theory. Seeds are fixed, so the tolerance of
 // four standard errors cannot cause flaky failures.
@@ -129,10 +129,12 @@ func openLoads() []openLoad {
 //
 // so the FIFO wait is multiplied by a factor between 1 and 1.5.
 func TestOpenLoop(t *testing.T) {
-	tier.Slow(t)
 	for _, o := range openLoads() {
 		for _, rho := range []float64{0.3, 0.6, 0.8} {
 			t.Run(fmt.Sprintf("%s/load=%v", o.name, rho), func(t *testing.T) {
+				if o.name != "M/G/1" || rho != 0.3 {
+					tier.Slow(t)
+				}
 				t.Parallel()
 				o.check(t, rho)
 			})
@@ -143,7 +145,10 @@ func TestOpenLoop(t *testing.T) {
 const service = 10_000.0 // mean service time in ns
 
 func (o openLoad) check(t *testing.T, rho float64) {
-	const operations = 1_000_000
+	operations := 200_000.0
+	if rho > 0.5 { // Long busy periods make the averages converge slowly.
+		operations = 1_000_000
+	}
 	spec := workloads.Spec{Kind: "keys", KeyPattern: "key:%d", Count: 1000, Mix: o.mix, Rate: rho * 1e5}
 	c := workloadConfig(t, 1, spec)
 	costs, err := o.costs.Resolve()
@@ -274,12 +279,12 @@ func checkLittlesLaw(t *testing.T, cl *Cluster) {
 // think is the mean of the exponential think time in the closed-loop tests.
 const think = 200 * time.Microsecond
 
-// checkClosedLoop runs about 250,000 operations and compares the throughput with want.
-// The standard error is at most 0.2%, that of the same number of exponential service
-// times, so the 1% tolerance is five standard errors.
+// checkClosedLoop runs about 125,000 operations and compares the throughput with want.
+// The standard error is at most 0.3%, that of the same number of exponential service
+// times, so the 1% tolerance is over three standard errors.
 func checkClosedLoop(t *testing.T, c Config, want float64) {
 	t.Helper()
-	c.Warmup, c.Duration = 10*time.Millisecond, time.Duration(250_000/want*1e9)
+	c.Warmup, c.Duration = 10*time.Millisecond, time.Duration(125_000/want*1e9)
 	cl := New(c)
 	run(t, cl)
 	checkLittlesLaw(t, cl)

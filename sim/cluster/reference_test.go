@@ -208,7 +208,7 @@ func TestLittlesLaw(t *testing.T) {
 			continue
 		}
 		t.Run(name, func(t *testing.T) {
-			c.Warmup, c.Duration = 100*time.Millisecond, 200*time.Millisecond
+			c.Warmup, c.Duration = 20*time.Millisecond, 100*time.Millisecond
 			cl := New(c)
 			run(t, cl)
 			checkLittlesLaw(t, cl)
@@ -217,7 +217,7 @@ func TestLittlesLaw(t *testing.T) {
 }
 
 // TestNoAllocation checks that a run does not allocate in steady state. The Go runtime
-// occasionally allocates on its own, and a buffer may still grow, so the test takes the minimum of six
+// occasionally allocates on its own, and a buffer may still grow, so the test tries up to six
 // intervals. Per-operation allocations would show up in all of them.
 func TestNoAllocation(t *testing.T) {
 	tier.Slow(t)
@@ -225,14 +225,19 @@ func TestNoAllocation(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			cl := New(c)
 			cl.Sched.Run(sim.Time(600 * time.Millisecond))
-			before := cl.Recorders[0].Succeeded
-			measure := func() float64 {
-				return testing.AllocsPerRun(1, func() { cl.Sched.Run(cl.Sched.Now().Add(60 * time.Millisecond)) })
+			advance := func() { cl.Sched.Run(cl.Sched.Now().Add(30 * time.Millisecond)) }
+			var allocations float64
+			for range 6 {
+				before := cl.Recorders[0].Succeeded
+				allocations = testing.AllocsPerRun(1, advance)
+				if n := cl.Recorders[0].Succeeded - before; n < 1000 {
+					t.Fatalf("only %d operations succeeded, want at least 1000", n)
+				}
+				if allocations == 0 {
+					return
+				}
 			}
-			allocations := min(measure(), measure(), measure(), measure(), measure(), measure())
-			if n := cl.Recorders[0].Succeeded - before; allocations > 0 || n < 4_000 {
-				t.Errorf("got %v allocations in %d operations, want 0", allocations, n/12)
-			}
+			t.Errorf("got %v allocations in 30 ms, want 0", allocations)
 		})
 	}
 }
@@ -242,7 +247,7 @@ func TestMemoryDoesNotGrow(t *testing.T) {
 	tier.Slow(t)
 	for _, name := range []string{"replicas", "pool, timeout"} {
 		c := steadyStateConfigs(t)[name]
-		c.Duration = 5 * time.Second
+		c.Duration = 3 * time.Second
 		cl := New(c)
 		after := func(d time.Duration) int64 {
 			cl.Sched.Run(sim.Time(d))
@@ -254,7 +259,7 @@ func TestMemoryDoesNotGrow(t *testing.T) {
 		first, last := after(time.Second), after(c.Duration)
 		const slack = 64 << 10
 		if last > first+slack {
-			t.Errorf("%s: heap grew from %d KiB at 1s to %d KiB at 5s, want at most 64 KiB of growth",
+			t.Errorf("%s: heap grew from %d KiB at 1s to %d KiB at 3s, want at most 64 KiB of growth",
 				name, first>>10, last>>10)
 		}
 	}

@@ -8,6 +8,7 @@ import (
 	"time"
 	"unsafe"
 
+	"hotslot/internal/testutil/tier"
 	"hotslot/sim/versions"
 	"hotslot/sim/wire"
 )
@@ -51,6 +52,7 @@ func TestPingRates(t *testing.T) {
 // picks the oldest of five nodes, on average 5/6 of the way through its interval, which adds
 // 1/6 of a ping per second.
 func TestPingRateMatchesSpec(t *testing.T) {
+	tier.Slow(t)
 	w := newWorld(t, "redis-3.0", 1, 50, 1, 0, config(time.Minute))
 	w.run(2 * time.Minute)
 	before := w.sent(Ping)
@@ -77,7 +79,7 @@ func TestReconnects(t *testing.T) {
 		}
 		w.run(3 * time.Second)
 		before := w.dials
-		const length = 20
+		const length = 4 // a multiple of eight ticks
 		w.run((3 + length) * time.Second)
 		got := float64(w.dials-before) / float64(100-tt.dead) / (10 * length)
 		if got < 0.97*tt.want || got > 1.01*tt.want {

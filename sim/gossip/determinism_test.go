@@ -5,12 +5,13 @@ import (
 	"testing"
 	"time"
 
+	"hotslot/internal/testutil/tier"
 	"hotslot/sim/versions"
 )
 
 // TestDeterminism checks that the same seed produces the same events in every version.
 func TestDeterminism(t *testing.T) {
-	for _, version := range versions.Names() {
+	for _, version := range tier.Pick(t, []string{"redis-3.0", "redis-7.2", "valkey-9"}, versions.Names()) {
 		run := func() *world {
 			w := newWorld(t, version, 7, 5, 2, 1, config(time.Second))
 			w.run(5 * time.Second)

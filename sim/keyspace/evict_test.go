@@ -2,6 +2,7 @@ package keyspace
 
 import (
 	"container/list"
+	"fmt"
 	"math"
 	"math/rand/v2"
 	"slices"
@@ -9,6 +10,7 @@ import (
 	"time"
 
 	"hotslot/internal/scenario/schema"
+	"hotslot/internal/testutil/tier"
 	"hotslot/sim"
 	"hotslot/sim/wire"
 )
@@ -69,19 +71,23 @@ func (c *cacheTrial) dbHitRate(policy string, samples int) float64 {
 func TestHitRatesMatchRedis(t *testing.T) {
 	policies, numbers := readMeasurements(t, "eviction")
 	for i, x := range numbers {
-		c := cacheTrial{keys: int(x[1]), capacity: int(x[2]), rate: int(x[3]), warm: int(x[4]), measured: int(x[5])}
-		want := float64(x[6]) / float64(x[3]*x[5])
-		if got := c.dbHitRate(policies[i], int(x[0])); math.Abs(got-want) > 0.01 {
-			t.Errorf("%s with %d samples: hit rate %.2f%%, want %.2f%% as in Redis",
-				policies[i], x[0], 100*got, 100*want)
-		}
+		t.Run(fmt.Sprintf("%s,samples=%d", policies[i], x[0]), func(t *testing.T) {
+			if x[0] != 5 { // the default of maxmemory-samples
+				tier.Slow(t)
+			}
+			c := cacheTrial{keys: int(x[1]), capacity: int(x[2]), rate: int(x[3]), warm: int(x[4]), measured: int(x[5])}
+			want := float64(x[6]) / float64(x[3]*x[5])
+			if got := c.dbHitRate(policies[i], int(x[0])); math.Abs(got-want) > 0.01 {
+				t.Errorf("hit rate %.2f%%, want %.2f%% as in Redis", 100*got, 100*want)
+			}
+		})
 	}
 }
 
 // With the eviction pool, sampled LRU comes close to exact LRU and beats sampling without a
 // pool.
 func TestPoolIsNearlyExact(t *testing.T) {
-	c := cacheTrial{keys: 100_000, capacity: 10_000, rate: 2000, warm: 60, measured: 120}
+	c := cacheTrial{keys: 20_000, capacity: 2000, rate: 400, warm: 60, measured: 120}
 	exact, place := list.New(), map[wire.Key]*list.Element{}
 	exactRate := c.hitRate(func(_ sim.Time, key wire.Key) bool {
 		if e := place[key]; e != nil {

@@ -5,6 +5,7 @@ import (
 	"testing"
 	"time"
 
+	"hotslot/internal/testutil/tier"
 	"hotslot/sim"
 	"hotslot/sim/wire"
 )
@@ -15,7 +16,8 @@ import (
 func TestRandomFaults(t *testing.T) {
 	var statuses [wire.NumStatuses]int
 	resyncs := 0
-	for seed := range uint64(300) {
+	seeds := tier.Pick(t, 90, 300)
+	for seed := range uint64(seeds) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			h := newRandomHarness(t, seed)
 			h.run()
@@ -36,7 +38,7 @@ func TestRandomFaults(t *testing.T) {
 		})
 	}
 	resets, busy := statuses[wire.ConnectionError], statuses[wire.BusyScript]
-	if resets < 100 || busy < 1000 || resyncs < 100 {
+	if resets < seeds/3 || busy < 10*seeds/3 || resyncs < seeds/3 {
 		t.Errorf("the faults caused only %d resets, %d BUSY errors and %d resyncs", resets, busy, resyncs)
 	}
 }

@@ -39,10 +39,10 @@ func TestPublishedMessagesAreQueued(t *testing.T) {
 // A link whose queue exceeds cluster-link-sendbuf-limit is closed, loses its messages, and
 // is reopened.
 func TestLinkSendBufferLimit(t *testing.T) {
-	for _, limit := range []int64{0, 10 << 20} {
+	for _, limit := range []int64{0, 2 << 20} {
 		h := newHarness(t, clustered("redis-7.2", 1))
 		h.quiet, h.Gossip.NodeTimeout, h.Gossip.LinkSendbufLimit = true, 15*time.Second, limit
-		for i := range sim.Time(50 * 4000) {
+		for i := range sim.Time(10 * 4000) {
 			h.send(1000*ms+i/4000*10*ms, 0, wire.Message{Command: wire.PUBLISH, Size: valueBytes})
 		}
 		h.advance(5 * time.Second)

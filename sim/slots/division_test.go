@@ -6,6 +6,8 @@ import (
 	"slices"
 	"strconv"
 	"testing"
+
+	"hotslot/internal/testutil/tier"
 )
 
 // loopback returns the server names used in spymemcached's tests.
@@ -65,27 +67,32 @@ func TestKetamaSpread(t *testing.T) {
 		{100, 0.0996996, 0.76, 1.28},
 		{ketamaPoints, 0.0996996 * math.Sqrt(100./ketamaPoints), 0, 0},
 	} {
-		var all []float64
-		for i := range rings {
-			names := make([]string, servers)
-			for j := range names {
-				names[j] = fmt.Sprintf("cache-%d-%d:11211", i, j)
+		t.Run(strconv.Itoa(tt.points), func(t *testing.T) {
+			if tt.points > 10 {
+				tier.Slow(t)
 			}
-			all = append(all, newRing(names, tt.points).shares(servers)...)
-		}
-		squares := 0.0
-		for _, share := range all {
-			squares += (share - 1) * (share - 1)
-		}
-		slices.Sort(all)
-		deviation, low, high := math.Sqrt(squares/float64(len(all))), all[len(all)/200], all[len(all)-len(all)/200]
-		if math.Abs(deviation/tt.deviation-1) > 0.02 {
-			t.Errorf("%d points: standard deviation = %.4f, want %.4f", tt.points, deviation, tt.deviation)
-		}
-		if tt.high > 0 && (math.Abs(low/tt.low-1) > 0.03 || math.Abs(high/tt.high-1) > 0.03) {
-			t.Errorf("%d points: 99%% range of shares = %.2f to %.2f, want %.2f to %.2f",
-				tt.points, low, high, tt.low, tt.high)
-		}
+			var all []float64
+			for i := range rings {
+				names := make([]string, servers)
+				for j := range names {
+					names[j] = fmt.Sprintf("cache-%d-%d:11211", i, j)
+				}
+				all = append(all, newRing(names, tt.points).shares(servers)...)
+			}
+			squares := 0.0
+			for _, share := range all {
+				squares += (share - 1) * (share - 1)
+			}
+			slices.Sort(all)
+			deviation, low, high := math.Sqrt(squares/float64(len(all))), all[len(all)/200], all[len(all)-len(all)/200]
+			if math.Abs(deviation/tt.deviation-1) > 0.02 {
+				t.Errorf("%d points: standard deviation = %.4f, want %.4f", tt.points, deviation, tt.deviation)
+			}
+			if tt.high > 0 && (math.Abs(low/tt.low-1) > 0.03 || math.Abs(high/tt.high-1) > 0.03) {
+				t.Errorf("%d points: 99%% range of shares = %.2f to %.2f, want %.2f to %.2f",
+					tt.points, low, high, tt.low, tt.high)
+			}
+		})
 	}
 }
 

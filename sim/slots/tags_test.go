@@ -3,6 +3,8 @@ package slots
 import (
 	"strings"
 	"testing"
+
+	"hotslot/internal/testutil/tier"
 )
 
 // TestTags reproduces a published example with 5 primaries and 4 tags each. The example's
@@ -79,7 +81,6 @@ func TestTagsErrors(t *testing.T) {
 		{"over the search limit", "%d", Even(3), 3, maxTries, "more than"},
 		{"no slots", "%d", Even(3), 4, 1, "primary 3: it owns no slot"},
 		{"more primaries than slots", "%d", Even(70_000), 70_000, 1, "owns no slot"},
-		{"a single slot", "%d", &Table{7: 1}, 2, maxTries / 2, "tags found in"},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
 			tags, err := Tags(tt.template, tt.table, tt.primaries, tt.perPrimary)
@@ -90,9 +91,18 @@ func TestTagsErrors(t *testing.T) {
 	}
 }
 
+func TestTagsGivesUp(t *testing.T) {
+	tier.Slow(t)
+	tags, err := Tags("%d", &Table{7: 1}, 2, 1000) // A single slot gets about 256 tags.
+	if err == nil || !strings.Contains(err.Error(), "tags found in") {
+		t.Errorf("got %d tags, error %v; want too few tags to be found", len(tags), err)
+	}
+}
+
 // TestTagsWithSingleSlot checks that maxTries is high enough for a primary that owns only one
 // slot.
 func TestTagsWithSingleSlot(t *testing.T) {
+	tier.Slow(t)
 	tags, err := Tags("routing:v1:%d", &Table{12182: 1}, 2, 100)
 	if err != nil || len(tags) != 200 {
 		t.Errorf("got %d tags, error %v; want 200 tags", len(tags), err)
