@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"hotslot/internal/testutil/dumps"
+	"hotslot/internal/testutil/tier"
 )
 
 // The subcommands of an application command count toward their parent command.
@@ -20,7 +21,8 @@ func TestSubcommandsAreMerged(t *testing.T) {
 // Wherever two INFO replies are cut off, the rate and the CPU usage are right or unknown.
 func TestTruncatedInfo(t *testing.T) {
 	text := dumps.BusyCache.Samples(6379)
-	for i := 0; i < len(text); i += 3 {
+	stride := tier.Pick(t, 17, 3)
+	for i := 0; i < len(text); i += stride {
 		for _, part := range []string{text[:i], text[i:]} {
 			e := New()
 			if e.ReadFrom("a", strings.NewReader(part)) != nil || e.Resolve() != nil {

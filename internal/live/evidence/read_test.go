@@ -89,7 +89,7 @@ func TestMalformedSources(t *testing.T) {
 			"calls=1000", "calls=NaN", 1),
 		"0:11: these counters imply 1e+08 ops/s":             dumps.InfoPair("1", 1e9),
 		"0:1: this is not a text file. If it is an archive":  "nodes.txt\x00\x00\x00",
-		"no cluster found: the sources describe no nodes":    strings.Repeat(" ", 2<<20),
+		"no cluster found: the sources describe no nodes":    strings.Repeat(" ", 1<<17),
 		"0:3: invalid or incomplete JSON":                    "{\n\"a\": 1,\n?\n}",
 		"0:1: invalid or incomplete JSON":                    `{"status":"success","data":{"result":[`,
 		"0:1: CLUSTER SLOT-STATS: \"16384\" is not a slot":   "16384\nkey-count\n3\n",

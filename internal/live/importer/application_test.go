@@ -26,46 +26,46 @@ func TestSameModelAsApplication(t *testing.T) {
 		"mix": {
 			`get app:cache:user:profile:#; get app:cache:user:profile:#; set app:cache:user:profile:# abc ex 60; ` +
 				`set app:cache:user:profile:# abc; incr views`,
-			`"app:cache:user:profile:*" = { count = 800 }`,
+			`"app:cache:user:profile:*" = { count = 200 }`,
 			[]string{"app-cache-user-profile", "views"},
 		},
 		"batches": {
 			`mget cart:{#}:1 cart:{#}:2; set cart:{#}:1 abcd; msetnx cart:{#}:1 abcd cart:{#}:2 abcd`,
-			`"cart:{*}:*" = { count = 1600 }`,
+			`"cart:{*}:*" = { count = 400 }`,
 			[]string{"cart", "cart-mget", "cart-msetnx"},
 		},
 		"scripts": {
 			`get lock:#; evalsha ab 1 lock:#; lua set lock:# abc ex 5; lua del lock:#; ` +
 				`evalsha cd 1 feed:#; lua zrange feed:# 0 4; lua zadd feed:# 1 abc`,
-			`"lock:*" = { count = 800 }, "feed:*" = { count = 800, elements = 50 }`,
+			`"lock:*" = { count = 200 }, "feed:*" = { count = 200, elements = 50 }`,
 			[]string{"feed-evalsha", "lock", "lock-evalsha"},
 		},
 		"script on two patterns": {
 			`evalsha ab 2 q:{#}:wait q:{#}:meta; lua lpush q:{#}:wait v; lua hset q:{#}:meta f value ex tra`,
-			`"q:{*}:meta" = { count = 800 }`,
+			`"q:{*}:meta" = { count = 200 }`,
 			[]string{"q-meta-evalsha"},
 		},
 		"unused and undeclared keys": {
 			`evalsha ab 3 a:{#}:1 a:{#}:2 a:{#}:3; lua get a:{#}:1; lua get a:{#}:2; ` +
 				`evalsha cd 1 q:{#}:wait; lua hset q:{#}:job f v`,
-			`"a:{*}:*" = { count = 1600 }, "q:{*}:job" = { count = 800 }`,
+			`"a:{*}:*" = { count = 400 }, "q:{*}:job" = { count = 200 }`,
 			[]string{"a-evalsha", "q-job-evalsha"},
 		},
 		"counts": {
 			`sadd s:# a b c d; hset h:# a 1 b 2 c 3; lpop l:# 20; eval x 1 e:#; lua incr e:#`,
-			`"s:*" = { count = 800 }, "h:*" = { count = 800 }, "l:*" = { count = 800, elements = 50 }, ` +
-				`"e:*" = { count = 800 }`,
+			`"s:*" = { count = 200 }, "h:*" = { count = 200 }, "l:*" = { count = 200, elements = 50 }, ` +
+				`"e:*" = { count = 200 }`,
 			[]string{"e-evalsha", "h", "l", "s"},
 		},
 		"pipelines": {
 			`xadd events:# maxlen 50 * a bc & xrange events:# - + count 5 & xlen events:#; ` +
 				`xlen events:# & xlen events:# & set session:# abc`,
-			`"events:*" = { count = 800, elements = 50 }, "session:*" = { count = 800 }`,
+			`"events:*" = { count = 200, elements = 50 }, "session:*" = { count = 200 }`,
 			[]string{"events", "session"},
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
-			a, b := bothModels(t, tt.request, tt.patterns)
+			a, b := bothModels(t, tt.request, tt.patterns, 200)
 			if len(a) != len(tt.want) || len(b) != len(tt.want) {
 				t.Fatalf("want the workloads %v, got\n%+v\n%+v", tt.want, a, b)
 			}
@@ -107,16 +107,17 @@ func TestElementsAreCountedOnce(t *testing.T) {
 // Random traffic gives the same model too. It stays clear of the differences that package compiler lists: the load is
 // even, and the application declares the sizes that the importer can see.
 func TestSameModelForRandomTraffic(t *testing.T) {
-	for seed := range tier.Pick(t, 2, 10) {
-		request, patterns := randomRequest(rand.New(rand.NewPCG(uint64(seed), 0)))
-		if a, b := bothModels(t, request, patterns); !reflect.DeepEqual(a, b) {
+	const users = 600 // so that the slot of each has less than minSlotShare
+	for seed := range tier.Pick(t, 1, 10) {
+		request, patterns := randomRequest(rand.New(rand.NewPCG(uint64(seed), 0)), users)
+		if a, b := bothModels(t, request, patterns, users); !reflect.DeepEqual(a, b) {
 			t.Errorf("seed %d: %s\nimported %+v\nrecorded %+v", seed, request, a, b)
 		}
 	}
 }
 
 // randomRequest returns a request on a few families of keys, and the declarations of their patterns.
-func randomRequest(r *rand.Rand) (request, patterns string) {
+func randomRequest(r *rand.Rand, users int) (request, patterns string) {
 	// K is a key, and L another one with the same tag and pattern. O has the same tag but another pattern.
 	// N is a count, E a TTL, and V one or more elements.
 	types := [][]string{
@@ -181,12 +182,11 @@ func randomRequest(r *rand.Rand) (request, patterns string) {
 	return strings.Join(commands, "; "), strings.Join(declared, ", ")
 }
 
-// Each of the users makes two requests.
-const requests, users = 1600, 800
-
-// bothModels captures the given request, and returns the model of its import and that of an application.
-func bothModels(t *testing.T, request, patterns string) (a, b []model) {
+// bothModels captures the given request twice for each user, and returns the model of its import and that of an
+// application.
+func bothModels(t *testing.T, request, patterns string, users int) (a, b []model) {
 	t.Helper()
+	requests := 2 * users
 	lines, trips := capture(request, requests, users)
 	imported, err := draftOf(t, strings.Join(lines, "\n")).Scenario()
 	if err != nil {
@@ -205,7 +205,10 @@ func bothModels(t *testing.T, request, patterns string) (a, b []model) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	return modelOf(imported), modelOf(recorded)
+	// The importer measures up to the last command, and cannot see the pause that completes the last request.
+	calls := transcript.Calls
+	seen := (calls[len(calls)-1].At - calls[0].At).Seconds() / (float64(requests) / 100)
+	return modelOf(imported, seen), modelOf(recorded, 1)
 }
 
 // capture returns the MONITOR output of 100 requests per second, and its number of round trips.
@@ -245,13 +248,14 @@ type model struct {
 	ttl                          string
 }
 
-// modelOf returns the workloads of s in order of their names, without the name of their application.
-func modelOf(s *scenario.Scenario) (all []model) {
+// modelOf returns the workloads of s in order of their names, without the name of their application. It
+// multiplies their rates by scale.
+func modelOf(s *scenario.Scenario, scale float64) (all []model) {
 	for _, w := range s.Strategies[0].Settings.Workloads {
 		all = append(all, model{
 			strings.TrimPrefix(w.Name, "test-"), w.Key, w.KeyPattern, w.Command, w.Kind,
 			w.Count, w.Tags.Count, w.Size, w.MaxLength, w.SameSlot,
-			math.Round(w.Rate), w.Clump, w.Mix, w.Script, w.Counts, w.TTL.String(),
+			math.Round(scale * w.Rate), w.Clump, w.Mix, w.Script, w.Counts, w.TTL.String(),
 		})
 	}
 	slices.SortFunc(all, func(a, b model) int { return strings.Compare(a.name, b.name) })

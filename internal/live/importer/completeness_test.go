@@ -2,7 +2,6 @@ package importer
 
 import (
 	"fmt"
-	"iter"
 	"maps"
 	"math"
 	"regexp"
@@ -12,6 +11,7 @@ import (
 
 	"hotslot/internal/live/evidence"
 	"hotslot/internal/testutil/dumps"
+	"hotslot/internal/testutil/tier"
 )
 
 // measuredFigures imports the texts as separate files, and returns the values behind each
@@ -52,7 +52,7 @@ var firstWord = regexp.MustCompile(`^[\w|]*`)
 
 // damaged returns incomplete versions of text: without each line, each field and each
 // section, and cut off before and within each line.
-func damaged(text string) iter.Seq[string] {
+func damaged(text string) []string {
 	lines := slices.Collect(strings.Lines(text))
 	versions := map[string]bool{}
 	for i, line := range lines {
@@ -71,7 +71,7 @@ func damaged(text string) iter.Seq[string] {
 				true
 		}
 	}
-	return slices.Values(slices.Sorted(maps.Keys(versions)))
+	return slices.Sorted(maps.Keys(versions))
 }
 
 // changedLoad returns two INFO replies between which a node runs a, after an uptime in which
@@ -114,6 +114,7 @@ redis_cpu_user_main_thread_seconds_total %[4]d
 `, 1000+30*n, 10+n, 50_000+300_000*n, 10+4*n)
 	}
 	const clusterInfo = "cluster_state:ok\ncluster_known_nodes:4\ncluster_size:2\n"
+	stride := tier.Pick(t, 7, 1)
 	for _, tt := range []struct {
 		name     string
 		texts    []string
@@ -139,7 +140,9 @@ redis_cpu_user_main_thread_seconds_total %[4]d
 			equal := func(a, b float64) bool { return math.Abs(a-b) <= 0.005*b }
 			for i := range tt.damage {
 				texts := slices.Clone(tt.texts)
-				for texts[i] = range damaged(tt.texts[i]) {
+				versions := damaged(tt.texts[i])
+				for j := 0; j < len(versions); j += stride {
+					texts[i] = versions[j]
 					for figure, got := range measuredFigures(texts) {
 						if !maps.EqualFunc(got, complete[figure], equal) {
 							t.Errorf("%s is measured as %v, want %v, from\n%s", figure, got, complete[figure], texts[i])

@@ -11,6 +11,7 @@ import (
 	"hotslot/internal/live/evidence"
 	"hotslot/internal/scenario"
 	"hotslot/internal/testutil/dumps"
+	"hotslot/internal/testutil/tier"
 	"hotslot/sim/slots"
 )
 
@@ -342,9 +343,12 @@ func TestShortPeak(t *testing.T) {
 	dumps.WantContains(t, d.String(), "5,000 ops/s")
 }
 
+// constantWords are the parts of the keys in testdata that an import would otherwise hide.
+var constantWords = []string{"views", "home", "tenant", "42"}
+
 // workloadsOf returns the workloads of e before a draft scales them.
 func workloadsOf(e *evidence.Evidence) []Workload {
-	return estimate(e, Options{Keep: []string{"views", "home", "tenant", "42"}}).Workloads
+	return estimate(e, Options{Keep: constantWords}).Workloads
 }
 
 // hottest describes the hot key or slot of d, or returns "".
@@ -395,6 +399,7 @@ func TestMeasurementReplacesPublishedSpeed(t *testing.T) {
 
 // A recording in which every key has words of its own keeps its whole load.
 func TestManyPatterns(t *testing.T) {
+	tier.Slow(t)
 	d := draftOf(t, dumps.DistinctPatterns(6000))
 	if math.Abs(d.rate()-1000) > 1 || len(d.Workloads) != 1 {
 		t.Errorf("%v ops/s in\n%s", d.rate(), d)

@@ -3,13 +3,13 @@ package importer
 import (
 	"cmp"
 	"math"
+	"math/rand/v2"
 	"strings"
 	"testing"
 
-	"pgregory.net/rapid"
-
 	"hotslot/internal/live/evidence"
 	"hotslot/internal/testutil/dumps"
+	"hotslot/internal/testutil/tier"
 )
 
 // Whatever a node runs, every call is in the ledger, and the workloads have exactly the
@@ -18,16 +18,18 @@ func TestLedgerBalances(t *testing.T) {
 	names := strings.Fields(
 		`get set keys scan type llen publish evalsha hset multi exec ping info client|list xgroup|create
 		json.set ft.search brpop hgetall lrange zunionstore replconf flushall`)
-	rapid.Check(t, func(t *rapid.T) {
+	rates := []dumps.Rate{{1000, 2}, {100, 30}, {10, 200}, {1, 20_000}, {1.0 / 30, 300_000}}
+	for seed := range tier.Pick[uint64](t, 15, 100) {
+		random := rand.New(rand.NewPCG(seed, 0))
 		a := dumps.Activity{Commands: map[string]dumps.Rate{"incr": {100, 1}}}
 		want := evidence.Calls{Calls: 100, Usec: 100}
-		for _, name := range rapid.SliceOfNDistinct(rapid.SampledFrom(names), 0, 10, rapid.ID).Draw(t, "names") {
-			c := rapid.SampledFrom([]dumps.Rate{{1000, 2}, {100, 30}, {10, 200}, {1, 20_000}, {1.0 / 30, 300_000}}).
-				Draw(t, name)
-			a.Commands[name] = c
+		for _, i := range random.Perm(len(names))[:random.IntN(11)] {
+			c := rates[random.IntN(len(rates))]
+			a.Commands[names[i]] = c
 			want = want.Plus(evidence.Calls{Calls: c[0], Usec: c[0] * c[1]})
 		}
-		a.CPU, a.Reads = 0.02+want.Usec/1e6, math.Ceil(want.Calls/rapid.Float64Range(1, 5).Draw(t, "depth"))
+		depth := max(1, 5*random.Float64())
+		a.CPU, a.Reads = 0.02+want.Usec/1e6, math.Ceil(want.Calls/depth)
 		e := evidence.New()
 		if err := cmp.Or(e.ReadFrom("a", strings.NewReader(a.Samples(6379))), e.Resolve()); err != nil {
 			t.Fatal(err)
@@ -51,5 +53,8 @@ func TestLedgerBalances(t *testing.T) {
 		if !isValidScenario(d.String()) {
 			t.Errorf("invalid scenario:\n%s", d)
 		}
-	})
+		if t.Failed() {
+			t.Fatalf("with seed %d: %+v", seed, a)
+		}
+	}
 }

@@ -12,6 +12,7 @@ import (
 
 	"hotslot/internal/live/evidence"
 	"hotslot/internal/testutil/dumps"
+	"hotslot/internal/testutil/tier"
 	"hotslot/sim/slots"
 )
 
@@ -33,31 +34,37 @@ func TestWorkloads(t *testing.T) {
 		{"batches-lua", []string{"flag:%d GET 1989/s", "limit:%d EVALSHA 892.9/s",
 			"rec:{%t}:%d MGET 406.4/s, MSET 100.5/s"}, ""},
 	} {
-		e, err := importPath("testdata/" + tt.folder)
-		if err != nil {
-			t.Fatal(err)
-		}
-		// Add up the busy keys and the other keys of each pattern.
-		got := map[string]map[string]float64{}
-		for _, w := range workloadsOf(e) {
-			pattern := regexp.MustCompile(`key\d+`).ReplaceAllString(w.Keys[0], "%d")
-			if got[pattern] == nil {
-				got[pattern] = map[string]float64{}
+		t.Run(tt.folder, func(t *testing.T) {
+			if tt.folder != "hot-key" {
+				tier.Slow(t)
 			}
-			for name, rate := range w.Calls {
-				got[pattern][name] += rate
+			e, err := importPath("testdata/" + tt.folder)
+			if err != nil {
+				t.Fatal(err)
 			}
-		}
-		for _, want := range tt.want {
-			// INFO rates are split among workloads using a four-second recording, so they
-			// may be off by a few percent.
-			if pattern, calls, _ := strings.Cut(want, " "); !similar(formatCalls(got[pattern]), calls) {
-				t.Errorf("%s: got %v, want %s", tt.folder, got, want)
+			d := NewDraft(e, Options{Keep: constantWords})
+			// Add up the busy keys and the other keys of each pattern.
+			got := map[string]map[string]float64{}
+			for _, w := range d.Workloads {
+				pattern := regexp.MustCompile(`key\d+`).ReplaceAllString(w.Keys[0], "%d")
+				if got[pattern] == nil {
+					got[pattern] = map[string]float64{}
+				}
+				for name, rate := range w.Calls {
+					got[pattern][name] += rate
+				}
 			}
-		}
-		if hot := hottest(NewDraft(e, Options{})); !similar(hot, tt.hot) {
-			t.Errorf("%s: the hottest is %v, want %s", tt.folder, hot, tt.hot)
-		}
+			for _, want := range tt.want {
+				// INFO rates are split among workloads using a four-second recording, so they
+				// may be off by a few percent.
+				if pattern, calls, _ := strings.Cut(want, " "); !similar(formatCalls(got[pattern]), calls) {
+					t.Errorf("got %v, want %s", got, want)
+				}
+			}
+			if hot := hottest(d); !similar(hot, tt.hot) {
+				t.Errorf("the hottest is %v, want %s", hot, tt.hot)
+			}
+		})
 	}
 }
 

@@ -5,6 +5,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"hotslot/internal/testutil/tier"
 )
 
 // FormatSeeds has one small sample of each format, keyed by its name in formats.
@@ -48,8 +50,9 @@ func FormatSeeds() map[string]string {
 // little on their own reach the later stages.
 func Fuzz(f *testing.F, check func(t *testing.T, texts []string)) {
 	seeds := FormatSeeds()
+	combinations := tier.Pick(f, []byte{3}, []byte{0, 1, 3, 7})
 	for _, name := range slices.Sorted(maps.Keys(seeds)) {
-		for _, extras := range []byte{0, 1, 3, 7} {
+		for _, extras := range combinations {
 			f.Add(seeds[name], extras)
 		}
 	}

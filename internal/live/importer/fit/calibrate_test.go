@@ -1,6 +1,7 @@
 package fit
 
 import (
+	"cmp"
 	"context"
 	"math"
 	"strings"
@@ -25,7 +26,8 @@ type imported struct {
 	*importer.Draft
 	t        *testing.T
 	report   *Report
-	scenario *scenario.Scenario // that the draft writes
+	file     string             // that the draft writes
+	scenario *scenario.Scenario // in that file
 	settings *scenario.Settings // of its only strategy
 	p99      float64            // in microseconds, from the last simulation; 0 without calibration
 }
@@ -56,19 +58,20 @@ func importText(t *testing.T, text string, calibrate bool) (*imported, error) {
 	}
 	var s *scenario.Scenario
 	if err == nil {
-		s, err = scenario.Parse("imported.toml", []byte(d.String()), scenario.Options{})
+		im.file = d.String()
+		s, err = scenario.Parse("imported.toml", []byte(im.file), scenario.Options{})
 	}
 	if err != nil {
 		t.Fatalf("invalid scenario: %v\n%s", err, d)
 	}
-	checkCases(t, d)
+	checkCases(t, d, s)
 	im.scenario, im.settings = s, &s.Strategies[0].Settings
 	return im, nil
 }
 
 // text returns all that a user sees: the notes, the report and the scenario.
 func (im *imported) text() string {
-	return strings.Join(im.Notes, "\n") + "\n" + reportText(im.report, "") + im.String()
+	return strings.Join(im.Notes, "\n") + "\n" + reportText(im.report, "") + im.file
 }
 
 // output imports text and returns all that a user sees, or else the error. With calibration, the simulated P99 comes
@@ -85,15 +88,12 @@ func output(t *testing.T, text string, calibrate bool) string {
 	return im.text()
 }
 
-// checkCases checks that the scenario is valid in every case of its unknown inputs.
-func checkCases(t *testing.T, d *importer.Draft) {
+// checkCases checks that s, the scenario of d, is valid in every case of its unknown inputs.
+func checkCases(t *testing.T, d *importer.Draft, s *scenario.Scenario) {
 	t.Helper()
-	s, err := scenario.Parse("imported.toml", []byte(d.String()), scenario.Options{})
-	if err == nil {
-		unknown := result.Evidence{Inputs: []result.Input{{Cases: d.AssessKeys().Cases}}}
-		err = lab.AskEachCase(s, &unknown, nil,
-			func(*scenario.Scenario, patch.Patch) ([]result.Answer, error) { return nil, nil })
-	}
+	unknown := result.Evidence{Inputs: []result.Input{{Cases: d.AssessKeys().Cases}}}
+	err := lab.AskEachCase(s, &unknown, nil,
+		func(*scenario.Scenario, patch.Patch) ([]result.Answer, error) { return nil, nil })
 	if err != nil {
 		t.Fatalf("%v\n%s", err, d)
 	}
@@ -169,6 +169,29 @@ func TestReadsOnReplicas(t *testing.T) {
 	got := utilization(t, primary.Samples(7001)+replica.Samples(7002), 1)
 	if len(got) != 2 || math.Abs(got[1]/0.2-1) > 0.1 {
 		t.Errorf("got CPU utilizations %.3f, want 0.2 on the replica", got)
+	}
+}
+
+// A saturated node hides how far its costs are off, unless the demand that it drops is counted.
+func TestCostsOfSaturatedNodes(t *testing.T) {
+	node := dumps.Activity{CPU: 0.95, Commands: map[string]dumps.Rate{"get": {10_000, 60}}}
+	for _, tt := range []struct {
+		name     string
+		cpu, ops float64 // simulated
+		want     int     // the direction in which the cost of a request changes
+	}{
+		{"as measured", 0.95, 10_000, 0},
+		{"too cheap", 0.7, 10_000, 1},
+		{"drops demand", 0.95, 7000, -1},
+		{"cannot get busier", 1, 15_000, 0},
+	} {
+		d := draftOf(t, node.Samples(6379))
+		before := d.Costs.Request
+		d.Fit = []result.NodeFit{{CPU: node.CPU, Ops: 10_000, SimulatedCPU: tt.cpu, SimulatedOps: tt.ops}}
+		changed := correctCosts(d)
+		if changed != (tt.want != 0) || cmp.Compare(d.Costs.Request, before) != tt.want {
+			t.Errorf("%s: got %t, and a request costs %v µs instead of %v", tt.name, changed, d.Costs.Request, before)
+		}
 	}
 }
 

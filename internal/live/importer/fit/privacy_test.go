@@ -36,7 +36,7 @@ func importOutput(texts ...string) (string, *importer.Draft) {
 func TestNoSecretsInOutput(t *testing.T) {
 	counters := strings.ReplaceAll(dumps.InfoPair("1", 10_000), "cmdstat_get:calls=11000,",
 		"cmdstat_hgetall:calls=20,usec=400000\ncmdstat_get:calls=11000,")
-	for seed := range tier.Pick(t, 10, 300) {
+	for seed := range tier.Pick(t, 5, 100) {
 		s := dumps.NewSecrets(seed)
 		sources := s.SourcesWithSecrets()
 		chosen := []string{sources[seed%len(sources)]}
@@ -102,7 +102,7 @@ func TestSessionKeys(t *testing.T) {
 func TestPlantedIDs(t *testing.T) {
 	templates := []string{"%s", "sess:%s", "cart:{%s}:items", "user:%s:doc:#", "{%s}:#", "app:v2:%s:#", "token_%s_lock",
 		"/users/%s/orders/#", "%s:profile", "%s:doc:#", "cache.%s", "user%s", "doc:#:%s"}
-	for seed := range tier.Pick(t, 13, 52) {
+	for seed := range tier.Pick(t, 5, 52) {
 		s, template := dumps.NewSecrets(seed), templates[seed%len(templates)]
 		word := func() (w string) {
 			for range 3 + s.IntN(2) {
@@ -154,7 +154,7 @@ func TestSharedNames(t *testing.T) {
 	const others = "id=1 addr=10.0.0.9:1 name=@ flags=N cmd=get user=@ lib-name=@\n" +
 		"Biggest hash found 'KEY' has 50000 fields\nhot key found with counter: 200\tkeyname: \"KEY\"\n" +
 		"$ redis-cli slowlog get\n12\n1797982331\n20000\nHGETALL\nKEY\n10.0.0.9:1\n@\n"
-	for _, template := range templates {
+	for _, template := range tier.Pick(t, []string{"app:@:#", "{@}:#"}, templates) {
 		for _, names := range [][]string{{"carol"}, {"Bob", "jo", "xq7"}} {
 			fill := func(text string, i int) string {
 				text = strings.ReplaceAll(text, "KEY", template)

@@ -4,12 +4,14 @@ import (
 	"fmt"
 	"math"
 	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 	"testing"
 
 	"hotslot/internal/live/evidence"
 	"hotslot/internal/live/importer"
+	"hotslot/internal/rule"
 	"hotslot/internal/run/lab"
 	"hotslot/internal/scenario"
 	"hotslot/internal/search/advice"
@@ -117,7 +119,7 @@ func TestRealDumps(t *testing.T) {
 					t.Errorf("the scenario does not reproduce %+v", n)
 				}
 			}
-			checkCases(t, r.draft)
+			checkCases(t, r.draft, r.load(t))
 			dumps.WantMatches(
 				t,
 				r.draft.String(),
@@ -208,44 +210,116 @@ func TestRealQuotas(t *testing.T) {
 	}
 }
 
+// adviseOnReal returns the advice for the named sources with the given settings, both separated by spaces.
+func adviseOnReal(t *testing.T, sources, set string) *result.Advice {
+	t.Helper()
+	s := importReal(t, strings.Fields(sources)...).load(t, strings.Fields(set)...)
+	a, err := advice.Find(t.Context(), lab.New(lab.Options{}), s)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if len(a.Mitigations) == 0 || !a.Mitigations[0].Recommended {
+		t.Fatalf("nothing is recommended: %+v", a.Mitigations)
+	}
+	return a
+}
+
 // Slower cores stand for a higher load, which would take longer to simulate.
 func TestAdviceOnRealDumps(t *testing.T) {
 	tier.Slow(t)
 	for _, tt := range []struct {
 		sources, set string
-		want         []string
+		cause        result.Rule
+		culprits     []string // subjects of the cause
+		first        string   // the start of the first option's name
+		works        []string // one of these options meets the SLO
+		fails        string   // an option that neither meets the SLO nor is recommended
+		estimated    string   // an input that the answer calls an estimate
 	}{
-		{"valkey-scripts-slot-stats", "node.costs.speed=0.018 slo=['p99<400ms'] duration=3s", []string{
-			"DEPENDS Unknown key skew: 127.0.0.1:7411",
-			"If one key gets that load: now misses the SLO, and the problem is a hot key",
-			"If keys in many slots get it: now misses the SLO, and the problem is uneven load",
-			"redis-cli monitor", "!TRY [^(]*.[^ ]*primaries",
-			"!PROBLEM [^.]*unknown-key"}},
-		{"leaderboard", "node.costs.speed=0.025 slo=['p99<200ms'] duration=3s",
-			[]string{"PROBLEM [^.]*leaderboard:global", "!shards = |DEPENDS|evict"}},
-		{"bullmq bullmq-cgroup", "node.cpu_limit=0.07 duration=3s", []string{`PROBLEM [^.]*(slot 3728|\{emails\})`}},
-		{"warm-slots-slot-stats", "node.costs.speed=0.04 slo=['p99<125ms'] duration=2s",
-			[]string{"TRY [^(]*.balance-slots"}},
-		{"clinic", "node.costs.speed=0.005 slo=['p99<400ms'] duration=3s", []string{"TRY [^(]*.remove-hash-tag"}},
-		{"mset-burst", "slo=['p99.9<5ms'] duration=2.1s",
-			[]string{"PROBLEM MSET", "✓ smaller-batches", "!(✓ |TRY [^(]*.)more-primaries"}},
-		{"bullmq", "node.costs.speed=0.05 slo=['p99<200ms'] duration=2s", []string{"TRY [^(]*.split-hash-tag"}},
-		{"big-hash", "slo=['p99.9<2ms']", []string{
-			"ESTIMATED [^.]*collection sizes", "HGETALL on the key config:flags blocks",
-			"✓ (paged-reads|smaller-collections)",
-		}},
+		{sources: "leaderboard", set: "node.costs.speed=0.025 slo=['p99<200ms'] duration=3s",
+			cause: rule.HotKey, culprits: []string{"leaderboard:global"}, fails: "split-key"},
+		{sources: "bullmq bullmq-cgroup", set: "node.cpu_limit=0.07 duration=3s",
+			cause: rule.HotSlot, culprits: []string{"slot 3728"}, first: "split-hash-tag"},
+		{sources: "warm-slots-slot-stats", set: "node.costs.speed=0.04 slo=['p99<125ms'] duration=2s",
+			cause: rule.HotKey, first: "balance-slots"},
+		{sources: "clinic", set: "node.costs.speed=0.005 slo=['p99<400ms'] duration=3s",
+			cause: rule.HotSlot, culprits: []string{"slot 2210"}, first: "remove-hash-tag"},
+		{sources: "mset-burst", set: "slo=['p99.9<5ms'] duration=2.1s",
+			cause: rule.BigValues, culprits: []string{"MSET"}, works: []string{"smaller-batches"},
+			fails: "more-primaries"},
+		{sources: "big-hash", set: "slo=['p99.9<2ms']",
+			cause: rule.SlowCommand, culprits: []string{"HGETALL", "config:flags"},
+			works: []string{"paged-reads", "smaller-collections"}, estimated: "collection sizes"},
 	} {
 		t.Run(tt.sources, func(t *testing.T) {
-			r := importReal(t, strings.Fields(tt.sources)...)
-			a, err := advice.Find(t.Context(), lab.New(lab.Options{}), r.load(t, strings.Fields(tt.set)...))
-			if err != nil {
-				t.Fatal(err)
+			a := adviseOnReal(t, tt.sources, tt.set)
+			original := &a.Result.Strategies[0]
+			cause := original.Problem()
+			if cause == nil || cause.Rule != tt.cause || a.Problem() == nil {
+				t.Fatalf("got the cause %+v and the suspects %+v, want %s", cause, a.Suspects, tt.cause)
 			}
-			report := reports.Advice(a, false)
-			report.Title = ""
-			dumps.WantMatches(t, documentText(report), tt.want...)
+			for _, name := range tt.culprits {
+				if !slices.ContainsFunc(cause.Subjects, func(r result.Ref) bool { return r.Name == name }) {
+					t.Errorf("the cause names %v, want %s", cause.Subjects, name)
+				}
+			}
+			if original.Cost.Evicted > 0 || original.FirstToFill() != nil {
+				t.Error("the scenario runs out of memory")
+			}
+			if got := a.Mitigations[0].Name; !strings.HasPrefix(got, tt.first) {
+				t.Errorf("the first option is %s, want %s", got, tt.first)
+			}
+			anyWorks := tt.works == nil
+			for _, m := range a.Mitigations {
+				works := a.Result.Strategy(m.Name).SLO.IsMet()
+				anyWorks = anyWorks || works && slices.Contains(tt.works, m.Name)
+				if tt.fails != "" && strings.HasPrefix(m.Name, tt.fails) && (works || m.Recommended) {
+					t.Errorf("%s meets the SLO or is recommended", m.Name)
+				}
+			}
+			if !anyWorks {
+				t.Errorf("none of %v meets the SLO", tt.works)
+			}
+			isEstimated := tt.estimated == ""
+			for _, in := range a.Result.Scenario.Evidence.Inputs {
+				isEstimated = isEstimated || in.Name == tt.estimated && in.Basis == result.Estimated
+				if in.Matters() {
+					t.Errorf("the answer depends on the %s", in.Name)
+				}
+			}
+			if !isEstimated {
+				t.Errorf("the %s are not among the estimates", tt.estimated)
+			}
 		})
 	}
+}
+
+// If no source shows why a node is busy, the advice covers each possible reason.
+func TestAdviceOnUnknownSkew(t *testing.T) {
+	tier.Slow(t)
+	a := adviseOnReal(t, "valkey-scripts-slot-stats", "node.costs.speed=0.018 slo=['p99<400ms'] duration=3s")
+	inputs := a.Result.Scenario.Evidence.Inputs
+	i := slices.IndexFunc(inputs, result.Input.Matters)
+	if i < 0 || inputs[i].Name != "key skew" {
+		t.Fatalf("the answer does not depend on the key skew: %+v", inputs)
+	}
+	var causes []result.Rule
+	for _, c := range inputs[i].Cases {
+		causes = append(causes, c.Answers[0].Cause)
+		if c.Answers[0].Verdict != result.Fail {
+			t.Errorf("if %s, the verdict is %s", c.Name, c.Answers[0].Verdict)
+		}
+	}
+	if want := []result.Rule{rule.HotKey, rule.HotSlot, rule.Imbalance}; !slices.Equal(causes, want) {
+		t.Errorf("got the causes %v, want %v", causes, want)
+	}
+	if first := a.Mitigations[0]; strings.Contains(first.Name, "primaries") || !first.RestsOnGuess {
+		t.Errorf("the first option is %+v, want one for a hot key", first)
+	}
+	// The report says where to look and how, and does not state a guess as the problem.
+	dumps.WantMatches(t, documentText(reports.Advice(a, false)),
+		"127.0.0.1:7411", "If one key gets that load: .* hot key", "If keys in many slots get it: .* uneven load",
+		"redis-cli monitor", "!PROBLEM [^.]*unknown-key")
 }
 
 // Every command that answers a question starts with the caveats in [basis].
@@ -307,7 +381,10 @@ func TestMeasuredStall(t *testing.T) {
 	node := dumps.Activity{CPU: 0.1, Commands: map[string]dumps.Rate{"get": {2000, 2}, "mset": {0.2, 24_000}}}
 	found := (&Report{draft: draftOf(t, node.Samples(6379))}).runWith(t)
 	dumps.WantMatches(t, documentText(reports.Advice(&result.Advice{Result: found}, false)),
-		"MEASURED On the real cluster, MSET blocks .* 24 ms per call, once every 5 s", "now meets the SLO")
+		"MEASURED On the real cluster, MSET blocks .* 24 ms per call, once every 5 s")
+	if slo := found.Strategies[0].SLO; !slo.IsMet() {
+		t.Errorf("the verdict is %s", slo.Verdict)
+	}
 }
 
 // A node whose calls are all left out has no commands per read.

@@ -12,6 +12,7 @@ import (
 	"hotslot/internal/live/importer"
 	"hotslot/internal/rule"
 	"hotslot/internal/testutil/dumps"
+	"hotslot/internal/testutil/tier"
 	"hotslot/result"
 	"hotslot/sim/wire"
 )
@@ -156,6 +157,9 @@ var singleFiles = map[string]struct {
 	"stray-line": {false, func(im *imported) { im.want("primaries", im.settings.Cluster.Primaries, 1) }},
 }
 
+// busyFiles have so much load to simulate that only the slow tier calibrates them.
+var busyFiles = []string{"active-time", "bus-buffers", "module-as-get", "publish-left-out", "scan-drops-llen"}
+
 // refusedFiles holds the other files in testdata/single, with patterns for their errors.
 var refusedFiles = map[string][]string{
 	"dragonfly":     {"Dragonfly with 8 threads, which is not simulated"},
@@ -169,6 +173,9 @@ func TestSingleFiles(t *testing.T) {
 	}
 	for name, tt := range singleFiles {
 		t.Run(name, func(t *testing.T) {
+			if slices.Contains(busyFiles, name) {
+				tt.calibrate = tier.Pick(t, false, true)
+			}
 			im, err := importText(t, dumps.ReadFile(t, "../testdata/single/"+name+".txt"), tt.calibrate)
 			if err != nil {
 				t.Fatal(err)
