@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"hotslot/internal/patch"
+	"hotslot/internal/testutil/tier"
 	"hotslot/result"
 	"hotslot/sim/wire"
 )
@@ -109,8 +110,9 @@ func TestApplicationWithManyPatterns(t *testing.T) {
 
 // The user cannot correct a generated workload, so it must be valid whatever the test sends.
 func TestEveryRecordedCommandIsValid(t *testing.T) {
-	for _, name := range wire.Names() {
-		if c, _ := wire.ParseCommand(name); c.Syntax().Keys == wire.KeysNone {
+	stride := tier.Pick(t, 7, 1)
+	for i, name := range wire.Names() {
+		if c, _ := wire.ParseCommand(name); c.Syntax().Keys == wire.KeysNone || i%stride != 0 {
 			continue
 		}
 		rows := strings.ReplaceAll("@,a:#; @,b,9,60,5000; @,{#}:c:1 {#}:c:2,9,,3; @,d:# e; "+

@@ -10,6 +10,7 @@ import (
 
 	"hotslot/internal/quote"
 	"hotslot/internal/scenario/threshold"
+	"hotslot/internal/testutil/tier"
 	"hotslot/internal/tomlindex"
 	"hotslot/scenarios"
 )
@@ -99,7 +100,7 @@ func FuzzIndexLines(f *testing.F) {
 // without a panic, in a scenario with strategies and an event to refer to.
 func FuzzThreshold(f *testing.F) {
 	seen := map[string]bool{}
-	for _, file := range shippedFiles(f, "*.toml") {
+	for _, file := range tier.Pick(f, globFiles(f, scenarios.FS, "*.toml"), shippedFiles(f, "*.toml")) {
 		s, err := Parse(file.name, []byte(file.text), Options{})
 		if err != nil {
 			continue // it replays a recording that is not in this directory

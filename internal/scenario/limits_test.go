@@ -8,6 +8,8 @@ import (
 	"strconv"
 	"strings"
 	"testing"
+
+	"hotslot/internal/testutil/tier"
 )
 
 const oneWorkload = `workload.w = { kind = "keys", keys = "k:%d", count = 100, rate = "1/s" }` + "\n"
@@ -24,7 +26,8 @@ func numbered(n int, text string) string {
 // Each of these files used to take seconds or minutes to load.
 func TestHostileFilesAreRejectedEarly(t *testing.T) {
 	strategies := numbered(100, "strategy.s# = {}\n")
-	for _, test := range []struct{ text, want string }{
+	stride := tier.Pick(t, 3, 1)
+	for i, test := range []struct{ text, want string }{
 		{numbered(3000, "a#=1\n"), "too many errors"},
 		{oneWorkload + numbered(1500, "node.costs.commands.a#='1us'\n") + strategies, "too many errors"},
 		{numbered(28_000, "a#=1\n"), "limit of 10000 keys"},
@@ -42,6 +45,9 @@ func TestHostileFilesAreRejectedEarly(t *testing.T) {
 		{numbered(2000, strings.Repeat("a.", 50)+"a#=1\n"), "nested too deeply"},
 		{"workload.w={kind='counter',rate='1/s',slots=[1],key='" + strings.Repeat("a", 200_000) + "'}", "too long"},
 	} {
+		if i%stride != 0 {
+			continue
+		}
 		_, err := Parse("x", []byte(test.text), Options{})
 		all, _ := errors.AsType[Errors](err)
 		if err == nil || !strings.Contains(err.Error(), test.want) || len(all) > 101 {
@@ -124,8 +130,11 @@ func TestEverySettingRejectsBadValues(t *testing.T) {
 		}
 		return ""
 	}
+	stride, seen := tier.Pick(t, 8, 1), map[string]int{}
 	for _, s := range slices.Concat(AllSettings()...) {
-		if bad[s.Type] == nil {
+		isSampled := seen[s.Type]%stride == 0 // The sample has every type.
+		seen[s.Type]++
+		if bad[s.Type] == nil || !isSampled {
 			continue
 		}
 		path := strings.NewReplacer("NAME", "a", "*", "a").Replace(s.Path)

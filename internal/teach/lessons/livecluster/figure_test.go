@@ -12,6 +12,7 @@ import (
 
 	"hotslot/internal/run/experiment"
 	"hotslot/internal/scenario"
+	"hotslot/internal/testutil/tier"
 	"hotslot/reports/page/figure"
 )
 
@@ -223,7 +224,7 @@ func TestElectionIsInSlowMotion(t *testing.T) {
 func TestRandomActions(t *testing.T) {
 	figures := []*Figure{mustFigure(t), mustFigure(t, redis7), mustFigure(t, "cluster.replicas=0"),
 		mustFigure(t, "event.move.tool=atomic", "workload.c.value_size=40kB", "node.slot_snapshot_rate=20kB/s")}
-	for seed := range uint64(12) {
+	for seed := range tier.Pick[uint64](t, 4, 12) {
 		f, random := figures[seed%4], rand.New(rand.NewPCG(seed, 0))
 		var actions []figure.Action
 		var at time.Duration
@@ -252,7 +253,8 @@ func TestRandomActions(t *testing.T) {
 // A primary that returns during its failover, or fails together with another node, must not confuse the notes.
 func TestEveryFailoverIsToldInFull(t *testing.T) {
 	f := mustFigure(t, redis7)
-	for at := 2 * time.Second; at < 6*time.Second; at += 200 * time.Millisecond {
+	step := tier.Pick(t, 800*time.Millisecond, 200*time.Millisecond)
+	for at := 2 * time.Second; at < 6*time.Second; at += step {
 		for _, actions := range []string{
 			fmt.Sprintf("1s kill A, %v restore A", at),
 			fmt.Sprintf("1s isolate A, %v restore A", at),
