@@ -9,6 +9,7 @@ import (
 	"hotslot/internal/rule"
 	"hotslot/internal/run/experiment"
 	"hotslot/internal/scenario"
+	"hotslot/internal/testutil/tier"
 	"hotslot/result"
 )
 
@@ -65,6 +66,7 @@ func resultWith(name string, firstSeed uint64, values ...float64) *result.Result
 
 // A key does not become hot because other traffic leaves its node.
 func TestCompareIgnoresKeyOnQuieterNode(t *testing.T) {
+	tier.Slow(t)
 	const file = "cluster.replicas = 1\nworkload.likes = { kind = 'counter', key = 'likes', rate = '600/s' }\n"
 	text := strings.Replace(file+sessions, "300ms", "2s", 1)
 	before := run(t, parse(t, text))

@@ -2,10 +2,12 @@ package gate
 
 import (
 	"reflect"
+	"slices"
 	"strings"
 	"testing"
 
 	"hotslot/internal/scenario"
+	"hotslot/internal/testutil/tier"
 	"hotslot/result"
 )
 
@@ -58,6 +60,7 @@ func checkEquivalent(t *testing.T, c *result.Changes) {
 func TestEquivalentFiles(t *testing.T) {
 	original := parse(t, busy)
 	saved := run(t, original)
+	quick := []string{"renamed events", "renamed in other units"}
 	for name, text := range map[string]string{
 		"renamed workload":    replace(busy, "users", "accounts"),
 		"renamed queue":       replace(busy, "workload.mail", "workload.zz"),
@@ -76,6 +79,9 @@ func TestEquivalentFiles(t *testing.T) {
 			`"1h"`, `"3600s"`, "0.7", `"70%"`),
 	} {
 		t.Run(name, func(t *testing.T) {
+			if !slices.Contains(quick, name) {
+				tier.Slow(t)
+			}
 			changed := parse(t, text)
 			c := judge(t, original, changed)
 			checkEquivalent(t, c)
@@ -111,6 +117,7 @@ workload.m = { kind = "keys", keys = "m:%d", count = 1000, rate = "10/s" }
 
 // The keys of an idle workload are stored, but it does not shift the random streams of the others.
 func TestIdleWorkload(t *testing.T) {
+	tier.Slow(t)
 	idle := replace(
 		busy,
 		"workload.mail",
@@ -130,20 +137,24 @@ func TestIdleWorkload(t *testing.T) {
 }
 
 func TestRenameHidesNoChange(t *testing.T) {
+	original := parse(t, busy)
 	renamed := replace(busy, "users", "accounts", "workload.mail", "workload.zz", "pause", "hiccup", "today", "now")
-	for _, test := range []struct{ old, new, want string }{
-		{"consumers = 4", "consumers = 1", "consumers.utilization{workload:zz}"},
-		{"wait_replicas = 1", "wait_replicas = 0", "workload.orders.wait_replicas"},
-		{"accounts} < 1s", "accounts} < 2s", "threshold p99{workload: accounts} < 1s"},
-		{"event.second", "# ", "event second"},
+	for _, test := range []struct {
+		old, new, want string
+		from           source
+	}{
+		{"consumers = 4", "consumers = 1", "consumers.utilization{workload:zz}", simulated},
+		{"wait_replicas = 1", "wait_replicas = 0", "workload.orders.wait_replicas", aligned},
+		{"accounts} < 1s", "accounts} < 2s", "threshold p99{workload: accounts} < 1s", simulated},
+		{"event.second", "# ", "event second", aligned},
 	} {
-		c := judge(t, parse(t, busy), parse(t, replace(renamed, test.old, test.new)))
+		c := judgeWith(t, test.from, original, parse(t, replace(renamed, test.old, test.new)))
 		if lineFor(c, test.want) == "" {
 			t.Errorf("%s: no approval for %q in %+v", test.new, test.want, c.Approvals)
 		}
 	}
 	// A random timeout is not the same as its mean.
-	c := judge(t, parse(t, busy), parse(t, replace(busy, "uniform(1s, 2s)", "1.5s")))
+	c := judgeWith(t, aligned, original, parse(t, replace(busy, "uniform(1s, 2s)", "1.5s")))
 	if len(c.Settings) != 1 {
 		t.Errorf("changed settings: %v", c.Settings)
 	}

@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"hotslot/internal/run/experiment"
 	"hotslot/internal/run/lab"
 	"hotslot/internal/scenario"
 	"hotslot/internal/testutil/tier"
@@ -48,11 +49,58 @@ func recorded(t testing.TB, text, rows string, requests int) *scenario.Scenario 
 
 func judge(t testing.TB, before, after *scenario.Scenario) *result.Changes {
 	t.Helper()
+	return judgeWith(t, simulated, before, after)
+}
+
+func judgeWith(t testing.TB, from source, before, after *scenario.Scenario) *result.Changes {
+	t.Helper()
+	was, is := from(t, before, after)
+	return Compare(was, is, 0.05)
+}
+
+// A source returns the results to compare for two versions of a scenario.
+type source func(t testing.TB, before, after *scenario.Scenario) (was, is *result.Result)
+
+// simulated is the source that users get.
+func simulated(t testing.TB, before, after *scenario.Scenario) (was, is *result.Result) {
+	t.Helper()
+	both := align(t, before, after)
+	return run(t, both[0]), run(t, both[1])
+}
+
+// aligned is a source of results without metrics, which is enough for the rules about traffic and data.
+func aligned(t testing.TB, before, after *scenario.Scenario) (was, is *result.Result) {
+	t.Helper()
+	both := align(t, before, after)
+	return asWritten(t, both[0], both[1])
+}
+
+// asWritten is like aligned, for versions whose names, startup entries and test lengths need no aligning.
+func asWritten(_ testing.TB, before, after *scenario.Scenario) (was, is *result.Result) {
+	describe := func(s *scenario.Scenario) *result.Result {
+		settings := &s.Strategies[0].Settings
+		r := &result.Result{Strategies: []result.Strategy{{Traffic: settings.Traffic(), Data: settings.Data()}}}
+		r.Scenario, r.Model = experiment.Describe(s, settings)
+		return r
+	}
+	return describe(before), describe(after)
+}
+
+func align(t testing.TB, before, after *scenario.Scenario) [2]*scenario.Scenario {
+	t.Helper()
 	both, err := Align([2]*scenario.Scenario{before, after}, [2]*result.Result{})
 	if err != nil {
 		t.Fatal(err)
 	}
-	return Compare(run(t, both[0]), run(t, both[1]), 0.05)
+	return both
+}
+
+// accepting returns the result r as it would be if its scenario had the given accept lines.
+func accepting(t testing.TB, r *result.Result, lines string) *result.Result {
+	t.Helper()
+	accepted := *r
+	accepted.Scenario.Accept = parse(t, lines+sessions).Accept
+	return &accepted
 }
 
 // missing returns the names of the failures that are not accepted, and the lines that would accept them.
@@ -75,8 +123,7 @@ const (
 
 // Each harmful change fails under its own name, passes with its approval, and can be undone.
 func TestHarmfulTraffic(t *testing.T) {
-	tier.Slow(t)
-	for _, test := range []struct{ want, before, after string }{
+	for i, test := range []struct{ want, before, after string }{
 		{"round-trips p:*", batch, loop},
 		{"no-pipeline p:*", "get,p:#1; get,p:#2,0; get,p:#3,0; get,p:#4,0", loop},
 		{"hot-key INCR s:7:n", "incr,s:@0:n", "incr,s:@0:n; incr,s:7:n"},
@@ -95,9 +142,13 @@ func TestHarmfulTraffic(t *testing.T) {
 		{"cross-slot XREAD {*}:a", "xread,{@}:a {@}:b", "xread,{@}:a {#}:b"},
 	} {
 		t.Run(test.want, func(t *testing.T) {
+			if i%8 != 0 {
+				tier.Slow(t)
+			}
 			text := strings.Replace(application, "[workload", "strategy.now.expect = 'any'\n[workload", 1)
 			before, after := recorded(t, text, common+test.before, 40), recorded(t, text, common+test.after, 40)
-			c := judge(t, before, after)
+			was, is := simulated(t, before, after)
+			c := Compare(was, is, 0.05)
 			names, lines := missing(c)
 			if c.Verdict != result.Fail || names != test.want {
 				t.Fatalf("%s with the failures %q", c.Verdict, names)
@@ -107,7 +158,7 @@ func TestHarmfulTraffic(t *testing.T) {
 					t.Errorf("%s is shown as better", m.Label)
 				}
 			}
-			if c := judge(t, before, recorded(t, lines+text, common+test.after, 40)); c.Verdict != result.Pass {
+			if c := Compare(was, accepting(t, is, lines), 0.05); c.Verdict != result.Pass {
 				t.Errorf("accepted: %+v", c.Approvals)
 			}
 			if c := judge(t, after, before); c.Verdict != result.Pass {
@@ -118,6 +169,7 @@ func TestHarmfulTraffic(t *testing.T) {
 }
 
 func TestHarmlessTraffic(t *testing.T) {
+	from := tier.Pick[source](t, aligned, simulated)
 	for _, test := range []struct{ name, before, after string }{
 		{"the last five jobs are kept", job + "; del,job:#", job + "; del,job:^"},
 		{"the server has removed the keys", job + "; del,job:#", job + "; (state),job:#"},
@@ -126,7 +178,9 @@ func TestHarmlessTraffic(t *testing.T) {
 		{"a counter is split", "incr,views", "incr,views:@"},
 		{"a new cache", "get,a:@", "get,a:@; set,b:#,,2000,60"},
 	} {
-		c := judge(t, recorded(t, application, common+test.before, 40), recorded(t, application, common+test.after, 40))
+		before := recorded(t, application, common+test.before, 40)
+		after := recorded(t, application, common+test.after, 40)
+		c := judgeWith(t, from, before, after)
 		if c.Verdict != result.Pass {
 			t.Errorf("%s: %+v", test.name, c.Approvals)
 		}
@@ -163,6 +217,7 @@ func TestLongerTest(t *testing.T) {
 }
 
 func TestApprovalCoversNothingElse(t *testing.T) {
+	tier.Slow(t)
 	const base = common + loop + "; zcard,seen:@"
 	before := recorded(t, application, base, 40)
 	for added, want := range map[string]string{
@@ -184,10 +239,13 @@ func TestApprovalCoversNothingElse(t *testing.T) {
 }
 
 func TestApprovedSetting(t *testing.T) {
-	before := parse(t, sessions)
-	_, lines := missing(judge(t, before, parse(t, "network.latency = '300us'"+sessions)))
+	slower := func(latency, lines string) *result.Result {
+		return run(t, parse(t, lines+"network.latency = '"+latency+"'"+sessions))
+	}
+	before := run(t, parse(t, sessions))
+	_, lines := missing(Compare(before, slower("300us", ""), 0.05))
 	for latency, want := range map[string]result.Verdict{"300us": result.Pass, "350us": result.Fail} {
-		c := judge(t, before, parse(t, lines+"network.latency = '"+latency+"'"+sessions))
+		c := Compare(before, slower(latency, lines), 0.05)
 		if c.Verdict != want || !strings.Contains(lines, "accept.p99 = ") {
 			t.Errorf("%s with\n%s: %s", latency, lines, c.Verdict)
 		}
