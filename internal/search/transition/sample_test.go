@@ -39,6 +39,7 @@ func TestEstimate(t *testing.T) {
 		full      string  // if the full run needs other settings
 		polling   float64 // seconds by which the tool's polling can differ: 100 ms for each of three tasks
 	}{
+		{name: "few keys", set: "workload.app.count=50000 network.latency=500us workload.app.rate=100/s"},
 		// A slot has 30.5 keys, or 3.5 batches. Its 3 + 4 + 3 × 3.5 round trips take 200 µs each, so the 4,096 slots
 		// take 14 s and the time of the commands.
 		{name: "small keys"},
@@ -46,7 +47,7 @@ func TestEstimate(t *testing.T) {
 		{name: "atomic", set: atomic, full: atomic + " event.all.tool=atomic", polling: 0.3},
 		{name: "extra data", set: "workload.app.count=1000 cluster.extra_data=550MB",
 			full: "workload.app.count=501000"},
-		{name: "more keys than the sample has", set: "workload.app.count=4000000"},
+		{name: "more keys than the sample has", set: "workload.app.count=3000000"},
 	} {
 		t.Run(test.name, func(t *testing.T) {
 			if i > 0 {
@@ -84,7 +85,7 @@ func TestSmallerBatches(t *testing.T) {
 }
 
 func TestSampleIsAPlainRun(t *testing.T) {
-	r := request(t, parse(t, reshardable, "workload.app.count=50000"), "cluster.primaries=2")
+	r := request(t, parse(t, reshardable, "workload.app.count=50000", "network.latency=1ms"), "cluster.primaries=2")
 	got := plan(t, r)
 	text, err := r.Scenario.Export(got.Runs()...)
 	if err != nil {
@@ -98,6 +99,7 @@ func TestSampleIsAPlainRun(t *testing.T) {
 
 // The source of an atomic migration pauses writes until it has deleted the keys.
 func TestSmallerTasks(t *testing.T) {
+	tier.Slow(t)
 	s := sampleOf(t, "cluster.version=valkey-9").Sample
 	if !s.IsAtomic || s.BatchSize > 200 || s.Pause > 5000 || !s.Check.SLO.IsMet() {
 		t.Errorf("got %+v with a P99 of %v µs", s, s.Check.P99)

@@ -11,6 +11,7 @@ import (
 	"hotslot/internal/run/experiment"
 	"hotslot/internal/run/lab"
 	"hotslot/internal/scenario"
+	"hotslot/internal/testutil/tier"
 	"hotslot/result"
 )
 
@@ -105,6 +106,7 @@ func run(t *testing.T, text string, set ...string) *result.Strategy {
 func near(got, want, tolerance float64) bool { return math.Abs(got-want) <= tolerance*want }
 
 func TestOrder(t *testing.T) {
+	long := []string{"smaller pods", "managed cluster mode", "fewer replicas"}
 	for _, test := range []struct {
 		name, text    string
 		today, target string
@@ -144,6 +146,9 @@ func TestOrder(t *testing.T) {
 		{"nothing to do", shop, "", "cluster.primaries=3 cluster.replicas=1 load=2", "", nil},
 	} {
 		t.Run(test.name, func(t *testing.T) {
+			if slices.Contains(long, test.name) {
+				tier.Slow(t)
+			}
 			got := plan(
 				t,
 				request(t, parse(t, test.text, strings.Fields(test.today)...), strings.Fields(test.target)...),
@@ -203,6 +208,7 @@ func TestInstructions(t *testing.T) {
 
 // A run with the listed ranges must be the run with the rule that they come from.
 func TestSlotRanges(t *testing.T) {
+	tier.Slow(t)
 	const text = selfHosted + `workload.acme = { part_of = "app", share = "20%", keys = "{acme}:%d", count = 3000 }`
 	for _, rule := range []string{"cluster.balance=load", "cluster.balance=memory", `cluster.isolate=["{acme}"]`} {
 		ranges, err := SlotRanges(lab.New(lab.Options{}), parse(t, text), scenario.Variant{Patch: settings(t, rule)})
