@@ -13,10 +13,15 @@ import (
 )
 
 // reviewed returns a review that passes, its first page, and the rest of its document.
-func reviewed(t *testing.T, text string, o Options, set ...string) (r *result.Review, firstPage, rest string) {
+func reviewed(
+	t *testing.T, with extras, text string, o Options, set ...string,
+) (r *result.Review, firstPage, rest string) {
 	t.Helper()
 	o.Jobs = cmp.Or(o.Jobs, 1) // Other tests use the other cores.
-	r, err := Run(t.Context(), parse(t, text, set...), o)
+	if strings.HasPrefix(text, small) && set == nil {
+		o.Simulate = smallRuns.simulate
+	}
+	r, err := runWith(t, with, parse(t, text, set...), o)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -49,13 +54,14 @@ workload.carts = { kind = "keys", keys = "cart:%d", total_size = "228MB", value_
 
 // 440 MB fill five shards to 88%, and six to 73%.
 func TestFirstPageGivesSavingAndReasons(t *testing.T) {
+	tier.Slow(t)
 	t.Parallel()
 	var estimates []*result.Option
 	var drafts []*result.Review
 	var o Options
 	o.OnEstimate = func(o *result.Option, _ string) { estimates = append(estimates, o) }
 	o.OnDraft = func(r *result.Review) { drafts = append(drafts, r) }
-	_, page, rest := reviewed(t, carts, o, "cluster.primaries=9", "workload.carts.total_size=440MB")
+	_, page, rest := reviewed(t, assumptions, carts, o, "cluster.primaries=9", "workload.carts.total_size=440MB")
 	contains(t, page, "Use 6 shards with 1 replica each", "$1,200 per month, and saves $600 (33%)",
 		"| Today's cluster | Recommended | 1 shard fewer |", "| $1,800 | $1,200 | $1,000 |", "| 88% ✗ |",
 		"With 5 shards, memory is at 88% (limit 80%)", "With 20% more data, memory is at 88%")
@@ -73,7 +79,7 @@ func TestFirstPageGivesSavingAndReasons(t *testing.T) {
 func TestHeadroomCountsMemory(t *testing.T) {
 	tier.Slow(t)
 	t.Parallel()
-	_, page, _ := reviewed(t, carts, Options{Growth: 0.1})
+	_, page, _ := reviewed(t, maxLoads, carts, Options{Growth: 0.1})
 	contains(t, page, "Memory runs out first", "80% memory limit", "more data (in month 3)",
 		"exceeds the limit on memory in month 1. To plan for a year, add --months 12.")
 }
@@ -82,7 +88,7 @@ func TestHeadroomCountsMemory(t *testing.T) {
 func TestSearchStopsAtAmpleHeadroom(t *testing.T) {
 	tier.Slow(t)
 	t.Parallel()
-	_, page, rest := reviewed(t, carts, Options{Load: 2}, "node.costs.speed=0.05")
+	_, page, rest := reviewed(t, maxLoads, carts, Options{Load: 2}, "node.costs.speed=0.05")
 	contains(t, page, "We estimate that the SLO holds with at least 10x the peak traffic")
 	contains(t, rest, "still meets the SLO at 4x today's load")
 }
@@ -92,7 +98,7 @@ func TestSlotsBalancedByMemory(t *testing.T) {
 	tier.Slow(t)
 	t.Parallel()
 	const tenant = `workload.tenant = { part_of = "carts", share = "40%", total_size = "30MB", keys = "{tenant}:%d" }`
-	r, page, _ := reviewed(t, carts+tenant, Options{})
+	r, page, _ := reviewed(t, steps, carts+tenant, Options{})
 	contains(t, page, "Balance the hash slots by memory, and use 3 shards", "| 96% ✗ | 76% |")
 	repeat(t, r)
 }
@@ -101,7 +107,7 @@ func TestSlotsBalancedByMemory(t *testing.T) {
 func TestLessWorkIsNeverRecommended(t *testing.T) {
 	tier.Slow(t)
 	t.Parallel()
-	r, page, _ := reviewed(t, `
+	r, page, _ := reviewed(t, noExtras, `
 duration = "2s"
 slo = ["recovery_time < 8s"]
 cluster = { primaries = 5, replicas = 1, zones = 3, node_timeout = "1s" }
@@ -127,7 +133,7 @@ short-pages.workload.pages.size = 2
 func TestFirstPageExplainsEachChange(t *testing.T) {
 	tier.Slow(t)
 	t.Parallel()
-	_, page, _ := reviewed(t, small+`client.library = "lettuce"
+	_, page, _ := reviewed(t, noExtras, small+`client.library = "lettuce"
 strategy.today = {}
 strategy.faster = { description = "move to faster hosts", node.costs.speed = 0.02 }`, Options{Load: 4})
 	contains(t, page, "**Use 3 shards with 1 replica each, and make ", "- **Move to faster hosts.**",
@@ -138,7 +144,7 @@ strategy.faster = { description = "move to faster hosts", node.costs.speed = 0.0
 func TestFirstPagePricesTodaysNodeType(t *testing.T) {
 	tier.Slow(t)
 	t.Parallel()
-	_, page, _ := reviewed(t, carts+`node_types.small = { memory = "100MB", price = "$100/month" }
+	_, page, _ := reviewed(t, noExtras, carts+`node_types.small = { memory = "100MB", price = "$100/month" }
 node_types.large = { memory = "400MB", price = "$120/month" }`, Options{},
 		"node.type=small", `prices={ machine = "" }`, "workload.carts.total_size=300MB")
 	contains(t, page, "Use 3 shards of large", "$720 per month, $120 (20%) more than today's $600",
@@ -151,7 +157,7 @@ func TestTodaysClusterHasOnePrice(t *testing.T) {
 	tier.Slow(t)
 	t.Parallel()
 	for shards, isAtPeak := range map[int]bool{5: true, 2: false} {
-		r, page, _ := reviewed(t, carts, Options{Load: 2}, fmt.Sprint("cluster.primaries=", shards),
+		r, page, _ := reviewed(t, noExtras, carts, Options{Load: 2}, fmt.Sprint("cluster.primaries=", shards),
 			`prices.cross_zone_transfer="$0.01/GB"`)
 		nodes := 200 * float64(shards)
 		shown, hidden := r.Today.Cost(), r.Find(result.UnchangedRole).Cost()
@@ -181,7 +187,7 @@ func TestFirstPageSaysWhatAChangeSaves(t *testing.T) {
 	tier.Slow(t)
 	t.Parallel()
 	const compress = `strategy = { today = {}, compress.workload.carts.value_size = "8KB" }`
-	_, page, rest := reviewed(t, strings.Replace(carts, "228MB", "180MB", 1)+compress,
+	_, page, rest := reviewed(t, maxLoads, strings.Replace(carts, "228MB", "180MB", 1)+compress,
 		Options{DataGrowth: 2, Growth: 0.1}, "cluster.zones=0")
 	contains(t, page, "Use 3 shards", "**Apply the strategy compress.** This saves $400 per month.", " after the peak.")
 	contains(t, rest, "| Strategy compress | workload.carts.value_size = 8KB |")

@@ -34,7 +34,8 @@ var quickFailover = []string{"cluster.node_timeout=1s", `slo=["p99 < 5ms", "reco
 func TestOnlyWhatTheProviderAllows(t *testing.T) {
 	tier.Slow(t)
 	t.Parallel()
-	r, page, rest := reviewed(t, testdata(t, "uneven-data-on-elasticache"), Options{Growth: 0.02}, quickFailover...)
+	text := testdata(t, "uneven-data-on-elasticache")
+	r, page, rest := reviewed(t, allExtras, text, Options{Growth: 0.02}, quickFailover...)
 	if o := r.Options[0]; len(o.Changes) > 0 || o.Checks.Find(result.FailureRun) == nil {
 		t.Errorf("the answer has the changes %+v, want none and every test", o.Changes)
 	}
@@ -103,7 +104,7 @@ func TestGrowthRaisesTheMonthAndSaleItsHours(t *testing.T) {
 func TestClusterThatLasts(t *testing.T) {
 	tier.Slow(t)
 	t.Parallel()
-	r, page, _ := reviewed(t, carts, Options{Growth: 0.1, Months: 6}, "prices.surge_hours=48")
+	r, page, _ := reviewed(t, maxLoads, carts, Options{Growth: 0.1, Months: 6}, "prices.surge_hours=48")
 	contains(t, page, "1.77x today's load and 1.77x the data (after 6 months at 10% growth)", "Use 6 shards",
 		"Act before month 1, when it exceeds the limit on memory", "it exceeds the limit on memory in month 8")
 	if r.Options[0].Checks[0].Monthly.IsSurge {
@@ -124,6 +125,7 @@ func TestAlternativesHaveTheSameSavingsAndFixes(t *testing.T) {
 	t.Parallel()
 	r, _, rest := reviewed(
 		t,
+		steps,
 		largeReads+"strategy.slower.node.costs.speed = 0.002",
 		Options{},
 		"client.library=lettuce",
@@ -151,14 +153,14 @@ func TestAlternativesHaveTheSameSavingsAndFixes(t *testing.T) {
 func TestStrategyWinsWithTheSameSavings(t *testing.T) {
 	tier.Slow(t)
 	t.Parallel()
-	_, page, _ := reviewed(t, largeReads+"strategy.faster.node.costs.speed = 0.03", Options{Load: 8})
+	_, page, _ := reviewed(t, noExtras, largeReads+"strategy.faster.node.costs.speed = 0.03", Options{Load: 8})
 	contains(t, page, "Apply the strategy faster", "Read app from a node in the client's zone", "Use 3 shards")
 }
 
 func TestCurvesIncludeThePeak(t *testing.T) {
 	tier.Slow(t)
 	t.Parallel()
-	r, _, _ := reviewed(t, small, Options{Load: 4})
+	r, _, _ := reviewed(t, maxLoads, small, Options{Load: 4})
 	for _, o := range []result.Option{r.Today, r.Options[0]} {
 		if !slices.ContainsFunc(o.Capacity.Curve, func(p result.LoadPoint) bool { return p.Factor == 4 }) {
 			t.Errorf("the curve of %s is %+v, want a point at 4", o.Name, o.Capacity.Curve)
@@ -167,11 +169,13 @@ func TestCurvesIncludeThePeak(t *testing.T) {
 }
 
 func TestReviewIsTheSameOnAnyCores(t *testing.T) {
+	// Lettuce needs a fix, which takes many runs to find.
+	set := tier.Pick(t, nil, []string{"client.library=lettuce", "duration=1s", "workload.app.count=500"})
 	var encoded [2]bytes.Buffer
-	for i, jobs := range []int{1, 4} {
-		o := Options{Load: 4}
-		o.Jobs = jobs
-		r, _, _ := reviewed(t, small, o, "client.library=lettuce", "duration=1s", "workload.app.count=500")
+	for i, jobs := range []int{4, 1} {
+		o := Options{Load: tier.Pick[float64](t, 1, 4)}
+		o.Jobs, o.Simulate = jobs, smallRuns.simulate
+		r, _, _ := reviewed(t, allExtras, small, o, set...)
 		if err := result.Encode(&encoded[i], r); err != nil {
 			t.Fatal(err)
 		}
@@ -200,7 +204,8 @@ func TestReadsUseOnlyWhatTheLibraryHas(t *testing.T) {
 func TestFewerReplicasAreComparedWithTodays(t *testing.T) {
 	tier.Slow(t)
 	t.Parallel()
-	_, page, _ := reviewed(t, carts, Options{DataGrowth: 1.5}, "cluster.replicas=2", "cluster.version=redis-7.1")
+	_, page, _ := reviewed(t, noExtras, carts, Options{DataGrowth: 1.5},
+		"cluster.replicas=2", "cluster.version=redis-7.1")
 	contains(t, page, "Use 5 shards with 1 replica each", "Keeping 2 replicas per shard takes $1,500 per month",
 		"redis-7.1, modeled as redis-7.0")
 }
@@ -209,7 +214,7 @@ func TestFewerReplicasAreComparedWithTodays(t *testing.T) {
 func TestAlternativeWithOwnPlacementLosesEveryZone(t *testing.T) {
 	tier.Slow(t)
 	t.Parallel()
-	r, _, rest := reviewed(t, small+`strategy.today = {}
+	r, _, rest := reviewed(t, noExtras, small+`strategy.today = {}
 strategy.one.cluster.placement = { "primaries 0 to 2" = "zone 1" }
 strategy.two.cluster.placement = { "primaries 0 to 2" = "zone 2" }`, Options{})
 	for _, o := range r.Options {
@@ -259,7 +264,7 @@ func TestPodsThatSnapshotsRuleOut(t *testing.T) {
 	tested := map[float64]int{}
 	var o Options
 	o.OnTest = func(o *result.Option) { tested[o.Cores]++ }
-	_, page, _ := reviewed(t, `
+	_, page, _ := reviewed(t, noExtras, `
 duration = "1s"
 slo = ["p99 < 5ms", "recovery_time < 8s"]
 cluster = { primaries = 3, replicas = 1, zones = 3, node_timeout = "1s" }

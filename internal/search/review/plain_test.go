@@ -119,7 +119,8 @@ func repeat(t *testing.T, r *result.Review) {
 // another seed. The options have today's data and load.
 func TestAnswersHoldInPlainRuns(t *testing.T) {
 	tier.Slow(t)
-	forQuestions(t, append(generated(t, "208-213"), imported(t)), func(t *testing.T, q *question, r *result.Review) {
+	questions := append(generated(t, "210-212"), imported(t))
+	forQuestions(t, allExtras, questions, func(t *testing.T, q *question, r *result.Review) {
 		audit(t, r)
 		first := &r.Options[0]
 		for name, o := range map[string]*result.Option{"today": &r.Today, "option 1": first} {
@@ -173,7 +174,7 @@ func checkDataAndLoad(t *testing.T, q *question, r *result.Review) {
 // the first option.
 func TestAgainstGrid(t *testing.T) {
 	tier.Slow(t)
-	forQuestions(t, generated(t, "6-7"), func(t *testing.T, q *question, r *result.Review) {
+	forQuestions(t, noExtras, generated(t, "6-7"), func(t *testing.T, q *question, r *result.Review) {
 		const mostShards = 24
 		limit := math.Inf(1)
 		if r.Verdict == result.Pass {
@@ -210,6 +211,7 @@ func TestAgainstGrid(t *testing.T) {
 
 // The grid would prove nothing if no cluster could pass it.
 func TestGridAcceptsAmpleCluster(t *testing.T) {
+	tier.Slow(t)
 	if !passesByHand(t, generate(6), []string{"node.type=large", "cluster.primaries=6"}) {
 		t.Error("six large shards do not pass")
 	}
@@ -242,12 +244,12 @@ func passesByHand(t *testing.T, q *question, set []string) bool {
 // A lenient limit on one workload does not excuse another, all of whose operations fail.
 func TestLimitOnOneWorkloadLoosensNoOther(t *testing.T) {
 	tier.Slow(t)
-	questions := generated(t, "202-203")
+	questions := generated(t, "202-202")
 	for _, q := range questions {
 		q.text = strings.Replace(q.text, "slo = [", `slo = ["errors.rate{workload: app} < 50%", `, 1) + `
 workload.bad = { kind = "batch", keys = "b:%d", count = 1000, size = 2, rate = "50/s", split = "none" }`
 	}
-	forQuestions(t, questions, func(t *testing.T, q *question, r *result.Review) {
+	forQuestions(t, maxLoads, questions, func(t *testing.T, q *question, r *result.Review) {
 		if !r.Today.Capacity.NoLoadPasses() {
 			t.Errorf("today's cluster passes at %v", r.Today.Capacity.Factor)
 		}

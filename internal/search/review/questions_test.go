@@ -142,13 +142,13 @@ func imported(t *testing.T) *question {
 	return &question{Options: Options{Load: 2, DataGrowth: 1}, text: slower, features: []string{"imported"}}
 }
 
-// forQuestions reviews the questions, and calls check for each.
-func forQuestions(t *testing.T, questions []*question, check func(*testing.T, *question, *result.Review)) {
+// forQuestions reviews the questions with the given extras, and calls check for each.
+func forQuestions(t *testing.T, with extras, questions []*question, check func(*testing.T, *question, *result.Review)) {
 	for _, q := range questions {
 		t.Run(q.features[0], func(t *testing.T) {
 			t.Parallel()
 			q.Jobs = 1 // Other tests use the other cores.
-			r, err := Run(t.Context(), parse(t, q.text), q.Options)
+			r, err := runWith(t, with, parse(t, q.text), q.Options)
 			if err != nil {
 				t.Fatalf("%v\n%s", err, q.text)
 			}

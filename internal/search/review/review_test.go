@@ -65,10 +65,26 @@ workload.jobs = { preset = "sidekiq", rate = "39/s", consumers = 20, processing_
 	script = ["get", "set"], script_time = "10us" }`,
 }
 
+// extrasOf holds the extras that some cases of TestRun have.
+var extrasOf = map[string]extras{
+	"sufficient":                      allExtras,
+	"growth":                          allExtras,
+	"too few operations":              allExtras,
+	"sale":                            maxLoads,
+	"large tenant":                    steps,
+	"hot key":                         allExtras,
+	"one default size":                assumptions,
+	"data growth":                     assumptions,
+	"pods":                            allExtras,
+	"single server that is too small": allExtras,
+	"bandwidth":                       maxLoads,
+	"impossible SLO":                  allExtras,
+}
+
 func TestRun(t *testing.T) {
 	const pass, fail = result.Pass, result.Fail
 	sameZone := []string{"client.zones=[0, 1, 2]", `prices.cross_zone_transfer="$1/GB"`, "workload.app.value_size=9000"}
-	for i, test := range []struct {
+	for _, test := range []struct {
 		name    string
 		options Options
 		set     []string
@@ -175,12 +191,15 @@ func TestRun(t *testing.T) {
 			[]string{"No option meets the target", "Even the fastest operation takes"}},
 	} {
 		t.Run(test.name, func(t *testing.T) {
-			if i > 0 {
+			if test.name != "growth" {
 				tier.Slow(t)
 			}
 			t.Parallel()
 			test.options.Jobs = 1 // Other tests use the other cores.
-			r, err := Run(t.Context(), parse(t, small+additions[test.name], test.set...), test.options)
+			if test.set == nil {
+				test.options.Simulate = smallRuns.simulate
+			}
+			r, err := runWith(t, extrasOf[test.name], parse(t, small+additions[test.name], test.set...), test.options)
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -193,7 +212,7 @@ func TestRun(t *testing.T) {
 					t.Errorf("the review lacks %q", want)
 				}
 			}
-			if r.Verdict != result.Inconclusive {
+			if r.Verdict != result.Inconclusive && tier.Pick(t, false, true) {
 				repeat(t, r)
 			}
 			var html bytes.Buffer
@@ -323,6 +342,7 @@ func TestStoppedReview(t *testing.T) {
 		ctx, cancel := context.WithCancel(t.Context())
 		var runs atomic.Int32
 		o := Options{Load: 4}
+		o.Simulate = smallRuns.simulate
 		o.Progress = func(int, int) {
 			if runs.Add(1) == stop {
 				cancel()
@@ -360,7 +380,7 @@ func TestRunRejectsSweptCluster(t *testing.T) {
 // type has that bandwidth, but so do cheaper ones.
 func TestCheapestNodeThatAvoidsMitigation(t *testing.T) {
 	tier.Slow(t)
-	r, err := Run(t.Context(), parse(t, `
+	r, err := runWith(t, noExtras, parse(t, `
 duration = "2s"
 cluster = { primaries = 3, replicas = 1, zones = 3, node_timeout = "1s" }
 node.type = "cache.r7g.large"

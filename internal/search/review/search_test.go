@@ -16,6 +16,9 @@ import (
 
 func reviewerOf(t *testing.T, o Options, set ...string) *reviewer {
 	t.Helper()
+	if set == nil {
+		o.Simulate = smallRuns.simulate
+	}
 	r, err := newReviewer(parse(t, small, set...), o)
 	if err != nil {
 		t.Fatal(err)
@@ -81,7 +84,8 @@ func TestSkippedRunKeepsVerdict(t *testing.T) {
 func TestRowOfStrategyShowsItsFailure(t *testing.T) {
 	tier.Slow(t)
 	t.Parallel()
-	_, _, rest := reviewed(t, small+`strategy = { today = {}, patient.cluster.node_timeout = "30s" }`, Options{})
+	const patient = `strategy = { today = {}, patient.cluster.node_timeout = "30s" }`
+	_, _, rest := reviewed(t, noExtras, small+patient, Options{})
 	if !regexp.MustCompile(`\| patient \|.*\| Service .* \(limit 12 s\) if`).MatchString(rest) {
 		t.Errorf("no row says that patient recovers too late:\n%s", rest)
 	}
