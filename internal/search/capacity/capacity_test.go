@@ -132,7 +132,8 @@ func TestCapacityInterruptedBeforeLoss(t *testing.T) {
 }
 
 func TestSmallestCluster(t *testing.T) {
-	s, err := with(parseScenario(t, oneNode), "duration=100ms", "warmup=10ms", "cluster.primaries=2")
+	s, err := with(parseScenario(t, oneNode), "duration=100ms", "warmup=10ms", "cluster.primaries=2",
+		"cluster.kind=client-sharded")
 	if err != nil {
 		t.Fatal(err)
 	}

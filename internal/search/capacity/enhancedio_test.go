@@ -28,7 +28,7 @@ func TestAnswerIsRepeatedWithoutEnhancedIO(t *testing.T) {
 		{"shards for a low load", Options{Vary: Primaries, From: 1, To: 3, Load: 1}, true},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
-			if tt.options.Vary == "" {
+			if tt.options.Load != 15 {
 				tier.Slow(t)
 			}
 			c, err := Search(t.Context(), parseScenario(t, largeNode), tt.options)
