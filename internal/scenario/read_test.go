@@ -320,7 +320,8 @@ func TestSelectStrategies(t *testing.T) {
 }
 
 func TestShippedScenariosLoad(t *testing.T) {
-	for _, dir := range []string{"scenarios", "scenarios/*", "testdata/scenarios", "testdata/scenarios/*"} {
+	dirs := []string{"scenarios", "scenarios/*", "testdata/scenarios", "testdata/scenarios/*"}
+	for _, dir := range tier.Pick(t, dirs[:2], dirs) {
 		tier.Files(t, filepath.Join("../..", dir), "*.toml", func(t *testing.T, file string) {
 			if _, err := Read(file, Options{}); err != nil {
 				t.Error(err)

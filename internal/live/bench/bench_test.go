@@ -10,6 +10,7 @@ import (
 
 	"hotslot/internal/live/bench/loadgen"
 	"hotslot/internal/scenario"
+	"hotslot/internal/testutil/tier"
 	"hotslot/reports"
 	"hotslot/reports/doc"
 	"hotslot/result"
@@ -20,7 +21,7 @@ import (
 )
 
 func TestPrefixKeepsSlots(t *testing.T) {
-	for range 10 {
+	for range tier.Pick(t, 2, 10) {
 		prefix := newPrefix()
 		if len(prefix) > 15 || !isBenchmarkKey(prefix+"a") {
 			t.Errorf("%s is over 15 bytes long, or its keys would not be removed", prefix)
