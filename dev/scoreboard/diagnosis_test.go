@@ -13,18 +13,18 @@ import (
 )
 
 // TestDiagnosis requires the first line of the verdict to be right for 98% of the faults and 99%
-// of the healthy clusters, and never to blame a decoy.
+// of the healthy clusters, never to be wrong twice about one kind of fault, and never to blame a decoy.
 func TestDiagnosis(t *testing.T) {
-	board, err := Score(t.Context(), Options{Seeds: tier.Pick(t, 40, 5*len(cycle)), Jobs: 2}, CheckDiagnosis)
-	if err != nil {
-		t.Fatal(err)
-	}
+	board := scoreShared(t, tier.Pick(t, 40, 3*len(cycle)), CheckDiagnosis)
 	healthy := slices.DeleteFunc(slices.Clone(board), func(e Entry) bool { return e.Kind != Healthy })
 	misses := board.Misses()
+	wasMissed := map[string]bool{}
 	for _, e := range misses {
-		if t.Log(e); e.Miss == blamesDecoy {
+		t.Log(e)
+		if e.Miss == blamesDecoy || wasMissed[e.Kind] {
 			t.Fail()
 		}
+		wasMissed[e.Kind] = e.Kind != TwoFaults
 	}
 	if wrong := len(healthy.Misses()); wrong > len(healthy)/100 || len(misses)-wrong > (len(board)-len(healthy))/50 {
 		t.Errorf("too many misses; to see one, run make scoreboard FLAGS='-seed SEED -seeds 1 -shrink 1'\n%v", board)
@@ -95,14 +95,14 @@ func TestRoundTrip(t *testing.T) {
 			"flush", "hot-key-spike",
 			"hot-channel", "few-consumers", "rare-refresh"})
 	for _, kind := range kinds {
-		for _, check := range tier.Pick(t, []Check{CheckImport}, []Check{CheckImport, CheckPartialImport}) {
-			board, err := Score(t.Context(), Options{Seed: 1, Seeds: 1, Kind: kind, Jobs: 1}, check)
-			if err != nil {
-				t.Fatal(err)
+		t.Run(kind, func(t *testing.T) {
+			t.Parallel()
+			c := generate(t, 1, kind)
+			for _, check := range tier.Pick(t, []Check{CheckImport}, []Check{CheckImport, CheckPartialImport}) {
+				if g, err := check(t.Context(), c); err != nil || g.Miss != "" {
+					t.Error(Entry{c, g}, err)
+				}
 			}
-			for _, miss := range board.Misses() {
-				t.Error(miss)
-			}
-		}
+		})
 	}
 }

@@ -25,11 +25,7 @@ import (
 // and each claim of "all" or "no" from the scenario and the raw metrics. It uses no diagnostic. A
 // number or claim that the table in claims_test.go does not cover is an error too.
 func TestVerdictsAreTrue(t *testing.T) {
-	board, err := Score(t.Context(), Options{Seed: 1000, Seeds: tier.Pick(t, 30, 3*len(cycle)), Jobs: 2}, checkFacts)
-	if err != nil {
-		t.Error(err)
-	}
-	for _, e := range board.Misses() {
+	for _, e := range scoreShared(t, tier.Pick(t, 30, 3*len(cycle)), checkFacts).Misses() {
 		t.Error(e)
 	}
 }

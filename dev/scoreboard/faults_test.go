@@ -17,6 +17,28 @@ func generate(t *testing.T, seed uint64, kind string) *Case {
 	return c
 }
 
+// sharedCases holds the cases of [scoreShared], by seed.
+var sharedCases = map[uint64]*Case{}
+
+// scoreShared is like [Score] for n consecutive seeds. Generating a case takes longer than most checks, so the tests
+// share the cases. They must not change them, or run in parallel.
+func scoreShared(t *testing.T, n int, check Check) (board Scoreboard) {
+	t.Helper()
+	for i := range n {
+		seed := uint64(1000 + i)
+		if sharedCases[seed] == nil {
+			sharedCases[seed] = generate(t, seed, KindOf(seed))
+		}
+		c := sharedCases[seed]
+		g, err := check(t.Context(), c)
+		if err != nil {
+			t.Fatalf("seed %d, %s: %v", seed, c.Kind, err)
+		}
+		board = append(board, Entry{c, g})
+	}
+	return board
+}
+
 func TestSeedDeterminesCase(t *testing.T) {
 	first, again, other := generate(t, 1, "hash-tag"), generate(t, 1, "hash-tag"), generate(t, 2, "hash-tag")
 	if first.String() != again.String() || first.Text == other.Text {
@@ -31,10 +53,7 @@ func TestSeedDeterminesCase(t *testing.T) {
 // leave the cluster just short of its SLO.
 func TestCuresWork(t *testing.T) {
 	tier.Slow(t)
-	board, err := Score(t.Context(), Options{Seeds: len(cycle), Jobs: 2}, CheckCure)
-	if err != nil {
-		t.Fatal(err)
-	}
+	board := scoreShared(t, len(cycle), CheckCure)
 	if misses := board.Misses(); len(misses) > len(board)/20 {
 		t.Errorf("too many cures fail: %v", []Entry(misses))
 	}
