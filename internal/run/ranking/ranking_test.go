@@ -1,6 +1,7 @@
 package ranking
 
 import (
+	"math"
 	"slices"
 	"testing"
 
@@ -88,6 +89,70 @@ func TestOrderWithoutAMiss(t *testing.T) {
 func TestPriceOutweighsMachines(t *testing.T) {
 	checkOrder(t, healthy("today", misses(9), costs(3, 900)), healthy("machines", costs(4, 1050)),
 		healthy("transfer", costs(3, 2000)))
+}
+
+// A strategy must leave at most 1/1.2 of the baseline's miss, which is the part of its distance beyond 1.
+func TestImproves(t *testing.T) {
+	cpu := func(share float64) change { return func(s *result.Strategy) { s.Nodes[0].Utilization = share } }
+	refuted := func(s *result.Strategy) { s.Refuted = true }
+	for _, tt := range []struct {
+		base, s result.Strategy
+		want    bool
+	}{
+		{healthy("", misses(1.01)), healthy("meets the SLO"), true},
+		{healthy("", misses(13)), healthy("is refuted", refuted), false},
+		{healthy("", misses(13)), healthy("leaves 9.9 of 12", misses(10.9)), true},
+		{healthy("", misses(13)), healthy("leaves 10.1 of 12", misses(11.1)), false},
+		{healthy("", misses(1.1)), healthy("halves a small miss", misses(1.05)), true},
+		{healthy("", hot), healthy("starts to miss", misses(1.01)), false},
+		{healthy("", hot), healthy("takes 95% CPU to 85%", cpu(0.85)), true},
+		{healthy("", hot), healthy("takes 95% CPU to 87%", cpu(0.87)), false},
+	} {
+		NewBaseline(&tt.base).Assess(&tt.s)
+		if tt.s.Improves != tt.want {
+			t.Errorf("a strategy that %s: got %t, want %t", tt.s.Name, tt.s.Improves, tt.want)
+		}
+	}
+}
+
+func TestExcess(t *testing.T) {
+	const never = 1e6
+	for _, tt := range []struct {
+		name         string
+		op           result.Op
+		limit, value result.Number
+		unit         string
+		want         float64
+	}{
+		{"above an upper limit", result.Less, 2, 6, "", 3},
+		{"below a lower limit", result.Greater, 8, 2, "", 4},
+		{"beyond the limit in only some seeds", result.Less, 2, 1, "", 1},
+		{"a count that must be 0", result.Equal, 0, 4, "", 5},
+		{"a share that must be 0", result.Equal, 0, 0.5, "%", 501},
+		{"nothing of what is required", result.Greater, 8, 0, "", never},
+		{"no value", result.Less, 2, result.Number(math.NaN()), "", never},
+	} {
+		s := healthy("s")
+		missed := result.Threshold{Limit: tt.limit, Value: tt.value, Unit: tt.unit, Verdict: result.Fail}
+		missed.Condition = result.Condition{Quantity: result.Quantity{Metric: metric.P99}, Op: tt.op, Low: tt.limit}
+		if got := Excess(&s, &missed); got != tt.want {
+			t.Errorf("%s: got %v, want %v", tt.name, got, tt.want)
+		}
+	}
+}
+
+// An alternative may miss the SLO by twice as much as the best strategy, whatever it costs.
+func TestComesClose(t *testing.T) {
+	base, best := healthy("baseline", hot, misses(100)), healthy("best", hot, misses(3))
+	b := NewBaseline(&base)
+	b.Assess(&best)
+	for distance, want := range map[float64]bool{5.9: true, 6.1: false} {
+		s := healthy("s", hot, misses(distance), costs(30, 0))
+		b.Assess(&s)
+		if got := b.ComesClose(&s, &best); got != want {
+			t.Errorf("with a distance of %v instead of 3: got %t, want %t", distance, got, want)
+		}
+	}
 }
 
 func TestIndicatorsExist(t *testing.T) {
