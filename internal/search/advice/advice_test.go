@@ -1,37 +1,33 @@
 package advice
 
 import (
-	"context"
 	"errors"
-	"fmt"
-	"regexp"
 	"slices"
 	"strings"
 	"testing"
-	"time"
 
 	"hotslot/internal/metric"
 	"hotslot/internal/run/experiment"
 	"hotslot/internal/run/lab"
 	"hotslot/internal/scenario"
 	"hotslot/internal/testutil/tier"
-	"hotslot/reports"
-	"hotslot/reports/doc"
 	"hotslot/result"
 )
 
-// An adviceCase is one request for advice. An option works if it meets the SLO, improves on the original and
-// does all the work. Unless the case says otherwise, some option must work.
+// An adviceCase is one request for advice. An option works if it meets the SLO and does all the work. In a search, it
+// must also improve on the original. Unless the case says otherwise, some option must work.
 type adviceCase struct {
 	file, strategy, slo, set string
 
-	first   string // mitigations, one of which the first three rows must include; for the fix of a real incident
-	works   string // mitigations that must work, alone or in a combination, or skip work on a stated condition
-	never   string // mitigations that must not work
-	partial bool   // nothing meets the SLO, so coming closer counts as working
-	noFix   bool   // only those in works may work, and only with a condition
-	sweeps  bool   // it needs a setting that no finding names, and so must try all of them
-	large   bool   // the experiments and the longer run would take too long
+	first    string // mitigations, one of which the first three rows must include; for the fix of a real incident
+	works    string // options that must work, or skip work on a stated condition; a search may add to them
+	never    string // mitigations that must not work
+	partial  bool   // nothing meets the SLO, so coming closer counts as working
+	noFix    bool   // only those in works may work, and only with a condition
+	sweeps   bool   // it needs a setting that no finding names, so a search must try all of them
+	searches bool   // it needs a search, although it only names mitigations that must work
+	large    bool   // the experiments and the longer run would take too long
+	isQuick  bool   // it is in the quick tier
 }
 
 // findOptions is like find, but only searches. Without a budget, it does not screen the settings either.
@@ -48,13 +44,9 @@ func findOptions(a *advisor) (*result.Advice, error) {
 	return a.report(), err
 }
 
-// check asks for advice on the scenario that read loads, and returns it.
-func (c adviceCase) check(t *testing.T, read reader) *result.Advice {
+// load returns the scenario of c, with only its strategy if it names one.
+func (c adviceCase) load(t *testing.T, read reader) *scenario.Scenario {
 	t.Helper()
-	find := (*advisor).find
-	if c.large {
-		find = findOptions
-	}
 	var o scenario.Options
 	if c.strategy != "" {
 		o.Strategies = []string{c.strategy}
@@ -63,7 +55,17 @@ func (c adviceCase) check(t *testing.T, read reader) *result.Advice {
 	if err != nil {
 		t.Fatal(err)
 	}
-	asked := &advisor{ctx: t.Context(), lab: lab.New(lab.Options{}), scenario: s}
+	return s
+}
+
+// check asks for advice on the scenario that read loads, and returns it.
+func (c adviceCase) check(t *testing.T, read reader) *result.Advice {
+	t.Helper()
+	find := (*advisor).find
+	if c.large {
+		find = findOptions
+	}
+	asked := &advisor{ctx: t.Context(), lab: lab.New(lab.Options{}), scenario: c.load(t, read)}
 	if c.sweeps {
 		asked.budget = screenBudget
 	}
@@ -81,7 +83,8 @@ func (c adviceCase) check(t *testing.T, read reader) *result.Advice {
 	var working, conditional, leading []string
 	for i, m := range a.Mitigations {
 		s, parts := a.Result.Strategy(m.Name), strings.Split(strings.TrimSuffix(m.Name, "-advised"), "-and-")
-		helps := s.Improves && (s.SLO.IsMet() || waitsOutFault(s)) || c.partial && comesCloser(s, a.Result.Ordered()[0])
+		helps := s.Improves && (s.SLO.IsMet() || waitsOutFault(s)) ||
+			c.partial && (s.Improves || comesCloser(s, a.Result.Ordered()[0]))
 		works := helps && !s.SkipsWork()
 		if works {
 			working = append(working, parts...)
@@ -119,9 +122,9 @@ func waitsOutFault(s *result.Strategy) bool {
 	return len(missed) == 1 && missed[0].Expr == "p99 < 1s" && s.Latency.P90 < 1e6 && s.Accounting.Fault != nil
 }
 
-// comesCloser reports whether s improves on the original, or on one of the thresholds that it misses.
+// comesCloser reports whether s meets one of the thresholds that the original misses, or is clearly closer to it.
 func comesCloser(s, original *result.Strategy) bool {
-	return s.Improves || slices.ContainsFunc(original.SLO.With(result.Fail), func(was result.Threshold) bool {
+	return slices.ContainsFunc(original.SLO.With(result.Fail), func(was result.Threshold) bool {
 		now := s.SLO.Find(was.Quantity)
 		return now != nil && (now.Verdict == result.Pass || was.IsUpperBound() && 1.2*now.Value < was.Value)
 	})
@@ -132,28 +135,13 @@ func includesAny(all []string, names string) bool {
 	return slices.ContainsFunc(strings.Fields(names), func(name string) bool { return slices.Contains(all, name) })
 }
 
-// summary lists the diagnostics, and the mitigations with their verdicts.
+// summary describes the original strategy and each option.
 func summary(a *result.Advice) string {
 	var all []string
-	for _, d := range suspects(&a.Result.Strategies[0]) {
-		all = append(all, "["+string(d.Rule)+"]")
-	}
 	for _, s := range a.Result.Ordered() {
-		var missed []string
-		for _, t := range s.SLO.With(result.Fail) {
-			missed = append(missed, t.Quantity.Metric.String())
-		}
-		all = append(all, fmt.Sprintf(
-			"\n%s %s %v, distance %.3g, %s %.3g",
-			s.Name,
-			fmt.Sprint(s.SLO.Verdict, s.Caveats),
-			missed,
-			s.SLO.Distance,
-			a.Result.Indicator.Metric,
-			s.Indicator,
-		))
+		all = append(all, describeRun(s))
 	}
-	return strings.Join(all, " ")
+	return strings.Join(all, "\n")
 }
 
 // A reader loads a scenario with the given options.
@@ -197,7 +185,8 @@ func TestSettingsCanBePasted(t *testing.T) {
 			"client.connections = 4"},
 		"an override": {hotCounter, []string{"workload.views.shards=1"}, "sharded-counter", "workload.views.shards"},
 	} {
-		a := adviceCase{works: "sharded-counter"}.check(t, func(o scenario.Options) (*scenario.Scenario, error) {
+		c := adviceCase{works: "sharded-counter", large: true}
+		a := c.check(t, func(o scenario.Options) (*scenario.Scenario, error) {
 			o.Set = test.set
 			return reading(test.text)(o)
 		})
@@ -230,49 +219,6 @@ func TestRunAgreesWithAdvice(t *testing.T) {
 		if got := r.Strategy(want.Name); got.Fingerprint != want.Fingerprint || got.SLO.Verdict != want.SLO.Verdict {
 			t.Errorf("%s: run has %+v, and advise has %+v", want.Name, got.SLO, want.SLO)
 		}
-	}
-}
-
-// An option that holds only for the seed that the search used is not recommended.
-func TestLuckyFixIsRefuted(t *testing.T) {
-	simulate := func(ctx context.Context, s *scenario.Scenario, o experiment.Options) (*result.Result, error) {
-		for i := range s.Strategies {
-			if st := &s.Strategies[i]; st.Name == "buffered-counter" && s.Seed > freshSeeds {
-				st.Settings.Workloads[0].FlushInterval = 0
-			}
-		}
-		return experiment.Run(ctx, s, o)
-	}
-	a, err := Find(t.Context(), lab.New(lab.Options{Simulate: simulate}), reading(hotCounter).load(t))
-	if err != nil {
-		t.Fatal(err)
-	}
-	if lead := a.Result.Lead(); !a.Result.Strategy("buffered-counter").Refuted || lead.Name != "sharded-counter" {
-		t.Errorf("got %s", summary(a))
-	}
-	var out strings.Builder
-	if err := reports.Advice(a, false).WriteText(&out, doc.Unwrapped, false); err != nil {
-		t.Fatal(err)
-	}
-	if !regexp.MustCompile(`(?m)^✗ +buffered-counter .*misses the SLO in a longer run`).MatchString(out.String()) {
-		t.Errorf("the option is not marked as a miss:\n%s", &out)
-	}
-}
-
-// An interrupted search returns its partial results.
-func TestInterruptedSearch(t *testing.T) {
-	ctx, cancel := context.WithCancel(t.Context())
-	defer cancel()
-	simulate := func(ctx context.Context, s *scenario.Scenario, o experiment.Options) (*result.Result, error) {
-		if s.Seed > freshSeeds && s.Strategies[0].Settings.Duration > 300*time.Millisecond { // the longer run
-			cancel()
-		}
-		return experiment.Run(ctx, s, o)
-	}
-	a, err := Find(ctx, lab.New(lab.Options{Simulate: simulate}), reading(hotCounter).load(t))
-	if !errors.Is(err, context.Canceled) || a == nil || !a.Partial || a.Mitigations == nil ||
-		a.Mitigations[0].Retest.Rerun != nil {
-		t.Errorf("got %+v, %v", a, err)
 	}
 }
 
@@ -312,16 +258,7 @@ duration = "60s"
 slo = ["errors.rate < 0.1%"]
 cluster = { primaries = 3, replicas = 1, zones = 2 }
 client.library = "lettuce"
-workload.s = { kind = "keys", keys = "s:%d", count = 1000, rate = "300/s", mix = { get = 0.7, set = 0.3 } }
+workload.s = { kind = "keys", keys = "s:%d", count = 1000, rate = "60/s", mix = { get = 0.7, set = 0.3 } }
 event.z = { at = "3s", do = "crash-host", node = "zone 0" }
 `))
-}
-
-// Three times the duration would repeat the event more often than a scenario may.
-func TestRetestThatCannotRunIsACaveat(t *testing.T) {
-	a := adviceCase{}.check(t, reading(hotCounter+
-		`event.tick = { at = "1ms", every = "50us", do = "stall", node = "primary 0", block_time = "1us" }`))
-	if s := a.Result.Strategy("sharded-counter"); s == nil || !slices.Contains(s.Caveats, "too large to retest") {
-		t.Errorf("got %s", summary(a))
-	}
 }

@@ -8,9 +8,10 @@ import (
 	"hotslot/internal/run/lab"
 )
 
+// slowReads has no failure detection, which spares its options the test of their recovery.
 const slowReads = `duration = "1s"
 seeds = 1
-cluster = { primaries = 3, replicas = 1 }
+cluster = { primaries = 3, replicas = 1, gossip = false }
 node.costs = { profile = "round-100k", speed = 0.01 }
 slo = ["p99 < 100ms"]
 client.processes = 2

@@ -27,13 +27,15 @@ workload.job = { kind = "burst", keys = "j:%d", count = 9000, size = 9000, from 
 node = { maxmemory = "2MB", maxmemory_policy = "noeviction" }
 workload.w = { kind = "keys", keys = "k:%d", count = 50_000, prefill = 0, value_size = "20KB", ttl = "1h",
 	mix.setex = 1, rate = "100/s" }`},
-	"short wait for the pool": {works: "longer-pool-wait-timeout higher-connections", file: second + standalone +
-		`client = { processes = 1, connections = 2, pool.wait_timeout = "20ms" }
+	"short wait for the pool": {isQuick: true, works: "longer-pool-wait-timeout higher-connections",
+		file: second + standalone +
+			`client = { processes = 1, connections = 2, pool.wait_timeout = "20ms" }
 workload.w = { kind = "burst", keys = "k:%d", count = 500, size = 500, command = "get", every = "1m" }`},
 	"job with a low rate limit": {first: "higher-rate-limit", file: second + `slo = ["job.duration < 300ms"]
 workload.job = { kind = "burst", keys = "j:%d", count = 800, size = 800, every = "24h", command = "set",
 	workers = 4, rate_limit = "1k/s" }`},
-	"job with one worker": {works: "more-workers deeper-pipelines", file: second + `slo = ["job.duration < 300ms"]
+	"job with one worker": {isQuick: true, works: "more-workers deeper-pipelines",
+		file: second + `slo = ["job.duration < 300ms"]
 workload.job = { kind = "burst", keys = "j:%d", count = 3000, size = 3000, every = "24h", command = "set",
 	workers = 1 }`},
 	"tag with a control character": {works: "remove-hash-tag", file: slowNodes +
@@ -44,7 +46,8 @@ workload.job = { kind = "burst", keys = "j:%d", count = 3000, size = 3000, every
 workload.t = { part_of = "w", share = "80%", keys = "{acme}:%d" }`,
 	},
 	"copies with a writer": {
-		works: "key-copies local-cache",
+		isQuick: true,
+		works:   "key-copies local-cache",
 		file: slowNodes + `workload.read = { kind = "keys", keys = "flag", rate = "12k/s" }
 workload.write = { kind = "keys", keys = ["flag"], rate = "5/s", mix.set = 1 }`,
 	},
@@ -75,13 +78,14 @@ event.pause = { at = "2s", do = "freeze", node = "primary 0", for = "8s" }
 event.crash = { at = "40s", do = "crash-host", node = "machine 1" }`},
 	"flushes that fail": {works: "retries", file: buffered +
 		`event.e = { at = "3s", do = "kill", node = "primary of key c" }`},
-	"flushes that hang": {works: "client-timeout", file: buffered +
+	"flushes that hang": {isQuick: true, works: "client-timeout", file: buffered +
 		`event.e = { at = "3s", do = "crash-host", node = "primary of key c" }`},
-	"no ASKING": {works: "asking-each", file: second + openSlot + `client.asking = "never"`},
-	"delayed redirects": {works: "without-retry-delays", file: second + openSlot +
+	"no ASKING": {isQuick: true, works: "asking-each", file: second + openSlot + `client.asking = "never"`},
+	"delayed redirects": {searches: true, works: "without-retry-delays", file: second + openSlot +
 		`client.retry_delays = { MOVED = "16ms", ASK = "16ms" }
 slo = ["p99 < 5ms"]`},
-	"script with an absent key": {works: "atomic-migration", file: second + openSlot + `cluster.version = "valkey-9"
+	"script with an absent key": {isQuick: true, works: "atomic-migration",
+		file: second + openSlot + `cluster.version = "valkey-9"
 workload.unlock = { kind = "keys", keys = "{foo}:lock", rate = "100/s", mix.eval = 1, script = ["incr"],
 	script_absent_key = true }`},
 	"planned shutdown": {first: "handover", file: failover +
@@ -103,7 +107,7 @@ value_size = "16B"
 rate = "6k/s"
 mix = { zrevrange = 0.99, zincrby = 0.01 }
 counts.zrevrange = 100`},
-	"busy queue": {works: "more-queues", file: second + `node.costs.speed = 0.03
+	"busy queue": {isQuick: true, works: "more-queues", file: second + `node.costs.speed = 0.03
 workload.jobs = { preset = "bullmq", rate = "200/s", consumers = 120, processing_time = "5ms" }`},
 	"few consumers": {
 		works: "more-consumers",
@@ -121,7 +125,7 @@ workload.pop = { kind = "keys", keys = "q", type = "list", value_size = "2KB", r
 	"polling": {works: "slower-polling", file: slowNodes + light + `slo = ["p99{workload: w} < 3ms"]
 workload.poll = { kind = "keys", keys = "jobs", type = "list", workers = 100, think_time = "exponential(1ms)",
 	mix.rpop = 1 }`},
-	"hot channel": {works: "split-channel", file: slowNodes +
+	"hot channel": {searches: true, works: "split-channel", file: slowNodes +
 		`workload.w = { kind = "keys", keys = "news", rate = "600/s", mix.spublish = 1, subscribers = 50 }`},
 	"pattern subscriptions": {
 		noFix: true,
@@ -135,10 +139,10 @@ workload.w = { kind = "keys", keys = "news:%d", count = 100, rate = "2k/s", mix.
 slo = ["p99{workload: w} < 1ms"]
 workload.w = { kind = "keys", keys = "k:%d", count = 150_000, rate = "500/s" }
 workload.find = { kind = "keys", keys = "j", rate = "4/s", mix.keys = 1 }`},
-	"whole hash": {works: "paged-reads smaller-reads", file: second + `slo = ["p99{workload: w} < 2ms"]
+	"whole hash": {isQuick: true, works: "paged-reads smaller-reads", file: second + `slo = ["p99{workload: w} < 2ms"]
 workload.w = { kind = "keys", keys = "k:%d", count = 500, rate = "2k/s" }
 workload.all = { kind = "keys", keys = "h", elements = 50_000, value_size = "16B", rate = "20/s", mix.hgetall = 1 }`},
-	"long cleanup script": {works: "bounded-scripts", file: standalone + light + `duration = "6s"
+	"long cleanup script": {isQuick: true, works: "bounded-scripts", file: standalone + light + `duration = "6s"
 slo = ["p99{workload: w} < 50ms"]
 [workload.clean]
 kind = "burst"
@@ -151,7 +155,7 @@ script_time = "1s"
 size = 1
 from = "2s"
 every = "1h"`},
-	"UNLINK before Redis 6": {works: "lazy-free", file: `duration = "3s"
+	"UNLINK before Redis 6": {isQuick: true, works: "lazy-free", file: `duration = "3s"
 cluster = { kind = "standalone", primaries = 1, version = "redis-4.0" }
 slo = ["p99 < 5ms"]
 workload.w = { kind = "keys", keys = "k:%d", count = 200, rate = "500/s" }
@@ -162,7 +166,8 @@ slo = ["p99 < 5ms"]
 workload.w = { kind = "keys", keys = "k:%d", count = 900_000, rate = "500/s" }
 event.e = { at = "2s", do = "flushall", node = "primary 0" }`},
 	"huge pipelines": {
-		works: "smaller-batches",
+		searches: true,
+		works:    "smaller-batches",
 		file: standalone + slowNodes + `slo = ["p99{workload: w} < 5ms"]
 workload.w = { kind = "keys", keys = "k:%d", count = 500, rate = "200/s" }
 workload.bulk = { kind = "keys", keys = "b:%d", count = 500, mix.set = 1, workers = 1, pipeline = 4000,
@@ -181,17 +186,18 @@ workload.w = { kind = "batch", keys = "k:%d", count = 20_000, command = "mget", 
 	"new keys without a TTL": {noFix: true, works: "expire-keys eviction", file: standalone + `node.maxmemory = "2MB"
 workload.w = { kind = "keys", keys = "k:%d", count = 200_000, prefill = 0, value_size = "10KB", rate = "100/s",
 	mix.set = 1 }`},
-	"new keys that fit in more memory": {works: "more-memory", file: standalone + `node.maxmemory = "7MB"
+	"new keys that fit in more memory": {isQuick: true, works: "more-memory", file: standalone + `node.maxmemory = "7MB"
 workload.w = { kind = "keys", keys = "k:%d", count = 1200, prefill = 0.3, value_size = "10KB", rate = "100/s",
 	mix.set = 1 }`},
 	"keys that fit on a larger node": {
-		works: "larger-node",
+		isQuick: true,
+		works:   "larger-node",
 		file: second + `node.type = "cache.t4g.micro"
 workload.w = { kind = "keys", keys = "k:%d", count = 3000, value_size = "500KB", rate = "10/s", mix.set = 1 }`,
 	},
 	"untrimmed stream": {works: "trim-streams", never: "more-memory", file: standalone + `node.maxmemory = "3MB"
 workload.w = { kind = "queue", protocol = "stream", keys = "s", value_size = "4KB", rate = "100/s" }`},
-	"stream with a backlog": {works: "more-consumers", file: standalone + `node.maxmemory = "3MB"
+	"stream with a backlog": {searches: true, works: "more-consumers", file: standalone + `node.maxmemory = "3MB"
 workload.w = { kind = "queue", protocol = "stream", keys = "s", value_size = "4KB", rate = "100/s",
 	consumers = 1, processing_time = "100ms" }`},
 	"maxmemory far below the node's memory": {first: "more-memory", never: "larger-node", file: second + standalone + `
@@ -232,6 +238,7 @@ subscribers = 1
 slow_subscribers = 1
 slow_subscriber_rate = "100KB/s"`},
 	"subscriber that fills the node": {
+		isQuick: true,
 		partial: true,
 		works:   "limit-output-buffers",
 		file: standalone + light + `node.maxmemory = "20MB"
@@ -241,22 +248,26 @@ workload.c = { kind = "keys", keys = "c", mix.publish = 1, rate = "10/s", value_
 	slow_subscribers = 1, slow_subscriber_rate = "1KB/s" }`,
 	},
 	"reply above the buffer limit": {
-		works: "larger-output-buffers",
+		isQuick: true,
+		works:   "larger-output-buffers",
 		file: standalone + second + `node.client_output_buffer_limit_normal = "1MB"
 workload.w = { kind = "keys", keys = "doc", value_size = "12MB", rate = "10/s" }`,
 	},
 
 	"snapshots": {
-		works: "without-save smaller-nodes",
+		searches: true,
+		works:    "without-save smaller-nodes",
 		file: "duration = '3s'\nwarmup = '200ms'\n" + light + `slo = ["max < 100ms"]
 cluster.extra_data = "60GiB"
 node = { save = "1 1" }`,
 	},
-	"slow disk": {works: "faster-disk appendfsync-everysec", file: standalone + second + light + `slo = ["p99 < 5ms"]
+	"slow disk": {isQuick: true, works: "faster-disk appendfsync-everysec",
+		file: standalone + second + light + `slo = ["p99 < 5ms"]
 node = { appendonly = true, appendfsync = "always", fsync_latency = "10ms" }`},
 	"disk that is busy with a snapshot": {
-		works:  "no-appendfsync-on-rewrite",
-		sweeps: true,
+		isQuick: true,
+		works:   "no-appendfsync-on-rewrite",
+		sweeps:  true,
 		file: light + `duration = "4s"
 cluster = { kind = "standalone", extra_data = "100MB" }
 slo = ["p99 < 10ms"]
@@ -286,13 +297,14 @@ node = { client_output_buffer_limit_replica = "128MiB" }
 workload.w = { kind = "keys", keys = "k:%d", count = 50, value_size = "500KB", rate = "20/s", mix.set = 1 }
 event.e = { at = "3s", do = "restart", node = "replica 0.0" }`},
 
-	"CPU limit": {works: "higher-cpu-limit", file: slowNodes + `node.cpu_limit = "100m"
+	"CPU limit": {isQuick: true, works: "higher-cpu-limit", file: slowNodes + `node.cpu_limit = "100m"
 workload.w = { kind = "keys", keys = "k:%d", count = 500, rate = "6k/s" }`},
 	"more threads than cores": {works: "fewer-io-threads more-cores", file: slowNodes + `node.io_threads = 8
 cluster = { cores = 2, version = "redis-7.2" }
 slo = ["p99 < 10ms"]
 workload.w = { kind = "keys", keys = "k:%d", count = 500, workers = 200, think_time = "exponential(10ms)" }`},
-	"busy clients": {works: "more-processes", file: second + `client = { processes = 2, cpu_per_command = "1ms" }
+	"busy clients": {isQuick: true, works: "more-processes",
+		file: second + `client = { processes = 2, cpu_per_command = "1ms" }
 workload.w = { kind = "keys", keys = "k:%d", count = 500, rate = "3k/s" }`},
 	"small pool": {
 		works: "higher-connections shared-connections",
@@ -300,13 +312,15 @@ workload.w = { kind = "keys", keys = "k:%d", count = 500, rate = "3k/s" }`},
 network.latency = "1ms"
 workload.w = { kind = "keys", keys = "k:%d", count = 500, rate = "2k/s" }`,
 	},
-	"maxclients": {works: "higher-maxclients", file: second + `client = { processes = 50, connections = 2 }
+	"maxclients": {isQuick: true, works: "higher-maxclients",
+		file: second + `client = { processes = 50, connections = 2 }
 node.maxclients = 30
 workload.w = { kind = "keys", keys = "k:%d", count = 500, rate = "2k/s" }`},
 	"timeout below the round trip": {
-		works:  "longer-timeout",
-		sweeps: true,
-		file:   second + light + `client.timeout = "100us"`,
+		searches: true,
+		works:    "longer-timeout",
+		sweeps:   true,
+		file:     second + light + `client.timeout = "100us"`,
 	},
 	"retry storm": {works: "longer-timeout retry-backoff", partial: true, file: `duration = "4s"
 node.costs = { profile = "round-100k", speed = 0.02 }
@@ -321,12 +335,13 @@ client = { processes = 40, connections = 10, pool = { keep_open = true, connect_
 workload.w = { kind = "keys", keys = "k:%d", count = 500, rate = "1k/s" }
 event.e = { at = "2s", do = "crash-client", node = "clients" }`},
 	"one node answers all topology queries": {
-		works: "refresh-from-random longer-refresh-interval",
+		searches: true,
+		works:    "refresh-from-random longer-refresh-interval",
 		file: slowNodes + light + `cluster.primaries = 6
 node.costs.slot_scan = "100us"
 client = { processes = 60, refresh_interval = "100ms", refresh_from = "first" }`,
 	},
-	"cold cache": {works: "warm-cache", file: `duration = "2s"
+	"cold cache": {isQuick: true, works: "warm-cache", file: `duration = "2s"
 warmup = "0s"
 slo = ["p99 < 50ms"]
 origin = { concurrency = 5, query_time = "5ms", warm = false }
@@ -337,7 +352,8 @@ origin = { concurrency = 4, query_time = "50ms", ttl = "1s" }
 client.processes = 4
 workload.w = { kind = "keys", keys = "k", rate = "2k/s" }`},
 
-	"restart without persistence": {works: "persistence retries", file: standalone + light + `duration = "60s"
+	"restart without persistence": {searches: true, works: "persistence retries",
+		file: standalone + light + `duration = "60s"
 slo = ["errors.rate < 0.1%", "lost_writes == 0"]
 event.e = { at = "3s", do = "kill", node = "primary 0", for = "2s" }`},
 	"restart before the failover": {
@@ -368,7 +384,7 @@ event.e = { at = "2s", do = "rolling-restart", handover = false, downtime = "3s"
 cluster = { version = "valkey-9", replicas = 1 }
 client.library = "jedis"
 event.e = { at = "2s", do = "rolling-restart", node = "primary 0", handover = false, downtime = "3s" }`},
-	"dead replica": {works: "primary-reads", file: `cluster.replicas = 1
+	"dead replica": {isQuick: true, works: "primary-reads", file: `cluster.replicas = 1
 client = { read_from = "replica", refresh_interval = "1m", refresh_on_error = false }
 event.e = { at = "2s", do = "kill", node = "replica 1.0" }
 ` + light},
@@ -378,6 +394,7 @@ event.e = { at = "2s", do = "kill", node = "replica 1.0" }
 event.e = { at = "2s", do = "kill", node = "replica 1.0" }`,
 	},
 	"workers that must not block": {
+		isQuick: true,
 		works:   "fail-fast",
 		partial: true,
 		file: `cluster = { replicas = 1, node_timeout = "4s" }

@@ -101,13 +101,16 @@ const notAboutCommands = `even-slots balance-slots own-shard no-monitor shorter-
 // On every command and kind of workload that it accepts, a mitigation of the application's traffic is valid,
 // changes the run, and causes no errors. Unless it is a question, it also keeps the useful work.
 func TestEveryCommandAndKind(t *testing.T) {
-	tier.Slow(t)
+	isComplete, sample := tier.Pick(t, false, true), []string{"counter", "job", "expire", "keys hgetall"}
 	const cluster = "duration = '90ms'\nwarmup = '0s'\ncluster.replicas = 1\nclient.processes = 1\n"
 	keys, tried := workloads.NewCache(), map[string]int{}
 	rows := slices.DeleteFunc(slices.Concat(keyMitigations, commandMitigations, memoryMitigations),
 		func(m mitigation) bool { return slices.Contains(strings.Fields(notAboutCommands), m.name) })
 	total := 0
 	for name, settings := range workloadsOfEveryKind() {
+		if !isComplete && !slices.Contains(sample, name) {
+			continue
+		}
 		l := lab.New(lab.Options{Options: experiment.Options{Keys: keys}})
 		a, err := advisorFor(t, l, cluster+"workload.w = { "+settings+" }\n")
 		if err != nil {
@@ -147,12 +150,12 @@ func TestEveryCommandAndKind(t *testing.T) {
 		}
 	}
 	for _, m := range rows {
-		if tried[m.name] == 0 {
+		if isComplete && tried[m.name] == 0 {
 			t.Errorf("no workload meets the preconditions of %s", m.name)
 		}
 	}
-	if total < 2000 {
-		t.Errorf("tried %d combinations, want at least 2,000: %v", total, tried)
+	if want := tier.Pick(t, len(sample), 2000); total < want {
+		t.Errorf("tried %d combinations, want at least %d: %v", total, want, tried)
 	}
 }
 

@@ -7,8 +7,8 @@ import (
 
 	"hotslot/internal/run/lab"
 	"hotslot/internal/scenario"
+	"hotslot/internal/testutil/tier"
 	"hotslot/reports"
-	"hotslot/reports/doc"
 	"hotslot/result"
 )
 
@@ -27,6 +27,7 @@ func TestManagedClusters(t *testing.T) {
 		untried    string // part of a name that no option may have
 		lastResort string // an option that works, but is not recommended
 		says       []string
+		isSlow     bool
 	}{
 		"I/O threads": {file: elastiCache + overload, untried: "io-threads", says: []string{
 			"Not possible on ElastiCache: use four I/O threads.", "On ElastiCache, this uses online resharding",
@@ -38,23 +39,28 @@ func TestManagedClusters(t *testing.T) {
 		"hot tenant": {file: elastiCache + tenant, lastResort: "own-shard", says: []string{
 			"needs downtime on ElastiCache",
 		}},
-		"hot tenant on Memorystore": {file: "node.type = 'highmem-medium'\n" + tenant, untried: "own-shard"},
+		"hot tenant on Memorystore": {file: "node.type = 'highmem-medium'\n" + tenant, untried: "own-shard",
+			isSlow: true},
 		"more shards for placed slots": {file: elastiCache + overload + "cluster.balance = 'memory'", says: []string{
 			"divide the slots evenly",
 		}},
 		"slow failover": {
 			file: elastiCache + light + killed + "duration = '15s'\nslo = ['recovery_time < 5s']\n" +
 				"cluster = { replicas = 1, node_timeout = '5s' }",
-			untried: "node-timeout",
-			says:    []string{"ElastiCache does not let you change this.", "Switch to valkey-9.1"},
+			untried: "node-timeout", isSlow: true,
+			says: []string{"ElastiCache does not let you change this.", "Switch to valkey-9.1"},
 		},
 		"full memory": {
 			file: elastiCache + second + "node.maxmemory = '2MB'\nworkload.w = { kind = 'keys', purpose = 'cache', " +
 				"keys = 'k:%d', count = 9000, prefill = 0, value_size = '50KB', rate = '300/s', mix.set = 1 }",
-			says: []string{"In the ElastiCache parameters: maxmemory-policy allkeys-lru", "reserved-memory-percent"},
+			says:   []string{"In the ElastiCache parameters: maxmemory-policy allkeys-lru", "reserved-memory-percent"},
+			isSlow: true,
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
+			if test.isSlow {
+				tier.Slow(t)
+			}
 			t.Parallel()
 			s, err := scenario.Parse("managed.toml", []byte(test.file), scenario.Options{})
 			if err != nil {
@@ -64,11 +70,7 @@ func TestManagedClusters(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			var out strings.Builder
-			if err := reports.Advice(a, true).WriteText(&out, doc.Unwrapped, false); err != nil {
-				t.Fatal(err)
-			}
-			report := out.String()
+			report := render(t, reports.Advice(a, true))
 			for _, want := range test.says {
 				if !strings.Contains(report, want) {
 					t.Errorf("the report lacks %q:\n%s", want, report)

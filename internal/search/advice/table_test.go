@@ -12,7 +12,6 @@ import (
 
 	"hotslot/internal/scenario"
 	"hotslot/internal/testutil/golden"
-	"hotslot/internal/testutil/tier"
 	"hotslot/internal/text"
 )
 
@@ -21,7 +20,7 @@ func TestEveryMitigationIsShownToWork(t *testing.T) {
 	cases := slices.Concat(shippedCases, incidentCases, slices.Collect(maps.Values(smallCases)))
 	files, _ := filepath.Glob("testdata/reports/*.toml")
 	slow, _ := filepath.Glob("testdata/reports/slow/*.toml")
-	passes := regexp.MustCompile(`(?m)^# Want: \^✓ \+([\w-]+)`)
+	passes := regexp.MustCompile(`(?m)^# Has: pass ([\w-]+)$`)
 	for _, file := range append(files, slow...) {
 		text, err := os.ReadFile(file)
 		if err != nil {
@@ -34,8 +33,8 @@ func TestEveryMitigationIsShownToWork(t *testing.T) {
 	for _, topic := range table {
 		for _, m := range topic.rows {
 			if !slices.ContainsFunc(cases, func(c adviceCase) bool {
-				return c.first == m.name ||
-					slices.Contains(strings.Fields(c.works), m.name)
+				parts := strings.Fields(strings.ReplaceAll(c.works, "-and-", " "))
+				return c.first == m.name || slices.Contains(parts, m.name)
 			}) {
 				t.Errorf("no test shows that %s works. Add a case to smallCases, or delete it", m.name)
 			}
@@ -45,9 +44,10 @@ func TestEveryMitigationIsShownToWork(t *testing.T) {
 
 // incidentCases are public incidents in testdata/incidents, with the fix that really helped.
 var incidentCases = []adviceCase{
-	{file: "one-list", first: "split-key", never: "local-cache"},
+	{file: "one-list", first: "split-key", never: "local-cache", isQuick: true},
 	{file: "removed-shard", first: "topology-refresh"},
-	{file: "planned-restart", works: "handover"}, // a question, because the file does not say that the kill is planned
+	// A question, because the file does not say that the kill is planned.
+	{file: "planned-restart", works: "handover", searches: true},
 	{file: "capped-retries", first: "retries"},
 	{file: "one-queue-tag", first: "split-hash-tag", never: "remove-hash-tag"},
 	{file: "slot-map-per-request", first: "no-stateless"},
@@ -56,11 +56,9 @@ var incidentCases = []adviceCase{
 }
 
 func TestIncidents(t *testing.T) {
-	tier.Slow(t)
 	for _, c := range incidentCases {
 		t.Run(c.file, func(t *testing.T) {
-			t.Parallel()
-			c.check(t, func(o scenario.Options) (*scenario.Scenario, error) {
+			c.run(t, func(o scenario.Options) (*scenario.Scenario, error) {
 				return scenario.Read("testdata/incidents/"+c.file+".toml", o)
 			})
 		})
@@ -68,11 +66,9 @@ func TestIncidents(t *testing.T) {
 }
 
 func TestSmallCases(t *testing.T) {
-	tier.Slow(t)
 	for name, c := range smallCases {
 		t.Run(name, func(t *testing.T) {
-			t.Parallel()
-			c.check(t, reading(c.file))
+			c.run(t, reading(c.file))
 		})
 	}
 }

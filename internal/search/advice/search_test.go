@@ -1,0 +1,239 @@
+package advice
+
+import (
+	"context"
+	"errors"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"hotslot/internal/rule"
+	"hotslot/reports"
+	"hotslot/result"
+	"hotslot/sim/fault"
+)
+
+// writes is the scenario of the tests in this file, which have a formula in place of the simulator. If its load is too
+// high, the table has two mitigations: io-threads and more-primaries.
+const writes = `duration = "1s"
+slo = ["p99 < 10ms"]
+workload.w = { kind = "keys", keys = "k:%d", count = 100, rate = "1k/s", mix.set = 1 }
+`
+
+// fastIf returns an outcome that meets the SLO of writes if isFixed is set, and else misses it by a factor of 10.
+func fastIf(isFixed bool, finding result.Rule) outcome {
+	if isFixed {
+		return outcome{p99: ms}
+	}
+	return outcome{p99: 100 * ms, finding: finding}
+}
+
+// find is like [Find], but tries only the settings that a finding names.
+func (f formula) find(t *testing.T, text string) *result.Advice {
+	t.Helper()
+	a, err := (&advisor{ctx: t.Context(), lab: f.lab(), scenario: reading(text).load(t)}).find()
+	if err != nil {
+		t.Fatal(err)
+	}
+	return a
+}
+
+// Each attempt doubles the 3 primaries, and there are three attempts.
+func TestAmountIsRaisedUntilItIsEnough(t *testing.T) {
+	for needed, want := range map[int]string{
+		6:  "Has: first more-primaries\nHas: more-primaries sets cluster.primaries = 6",
+		7:  "Has: first more-primaries\nHas: more-primaries sets cluster.primaries = 12",
+		24: "Has: first more-primaries\nHas: more-primaries sets cluster.primaries = 24",
+		25: "Has: fail more-primaries\nLacks: recommended .*",
+	} {
+		f := formula(func(r run) outcome { return fastIf(r.Cluster.Primaries >= needed, rule.Load) })
+		checkFacts(t, adviceFacts(f.find(t, writes)), want)
+	}
+}
+
+// The P99 is 100 ms, divided by the gain of each change.
+func TestCombinations(t *testing.T) {
+	for name, test := range map[string]struct {
+		threads, primaries time.Duration // gains
+		want               string
+	}{
+		"the cheaper of two fixes leads": {20, 20, `
+			Has: first io-threads
+			Has: pass more-primaries
+			Lacks: tried .*-and-.*`},
+		"a fix precedes a cheaper relief": {4, 20, `
+			Has: first more-primaries
+			Has: fail io-threads
+			Lacks: tried .*-and-.*`},
+		"neither is enough alone": {4, 4, `
+			Has: first io-threads-and-more-primaries
+			Has: pass io-threads-and-more-primaries
+			Has: fail io-threads
+			Has: fail more-primaries`},
+		"the only relief leads": {1, 4, `
+			Has: first more-primaries
+			Lacks: pass .*
+			Lacks: tried .*-and-.*`},
+	} {
+		t.Run(name, func(t *testing.T) {
+			f := formula(func(r run) outcome {
+				o := fastIf(false, rule.Load)
+				if r.Node.IOThreads > 1 {
+					o.p99 /= test.threads
+				}
+				if r.Cluster.Primaries > 3 {
+					o.p99 /= test.primaries
+				}
+				return o
+			})
+			checkFacts(t, adviceFacts(f.find(t, writes)), test.want)
+		})
+	}
+}
+
+// I/O threads are the cheaper fix, and lead unless they fail a further test.
+func TestRetests(t *testing.T) {
+	const (
+		stall = `event.e = { at = "1500ms", do = "stall", node = "primary 0", block_time = "1ms" }`
+		// Three times the duration would repeat this event more often than a scenario may.
+		ticks   = `event.e = { at = "1ms", every = "250us", do = "stall", node = "primary 0", block_time = "1us" }`
+		replica = "cluster.replicas = 1"
+		refuted = "Has: refuted io-threads\nHas: first more-primaries\nHas: io-threads caveat: "
+	)
+	recovers := func(seconds float64) outcome {
+		return outcome{p99: ms, fault: &result.Fault{Recovered: true, RecoveryS: seconds}}
+	}
+	for name, test := range map[string]struct {
+		text        string
+		withThreads formula
+		want        string
+	}{
+		"no flaw": {replica, func(run) outcome { return recovers(10) },
+			"Has: first io-threads\nLacks: refuted .*\nLacks: io-threads caveat: .*"},
+		"lucky seed": {"", func(r run) outcome { return fastIf(!r.isFresh, rule.Load) },
+			refuted + "misses the SLO in a longer run"},
+		"postponed problem": {"", func(r run) outcome { return fastIf(r.Duration < 3*sec, rule.Load) },
+			refuted + "misses the SLO in a longer run"},
+		"lucky seed that a longer run hides": {stall,
+			func(r run) outcome { return fastIf(!r.isFresh || r.Duration > sec, rule.Load) },
+			refuted + "misses the SLO with another seed"},
+		"longer run that is invalid": {ticks, func(run) outcome { return fastIf(true, "") },
+			"Has: pass io-threads\nLacks: refuted .*\nHas: io-threads caveat: too large to retest"},
+		"no recovery": {replica, func(run) outcome { return outcome{p99: ms, fault: &result.Fault{RecoveryS: 60}} },
+			refuted + "does not recover from a crash of a primary's host"},
+		"slower recovery": {replica, func(run) outcome { return recovers(20) },
+			"Has: first io-threads\nHas: io-threads caveat: recovers from .* in 20 s instead of 10 s"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			f := formula(func(r run) outcome {
+				if r.Node.IOThreads > 1 {
+					return test.withThreads(r)
+				}
+				o := fastIf(r.Cluster.Primaries > 3, rule.Load)
+				o.fault = recovers(10).fault
+				return o
+			})
+			checkFacts(t, adviceFacts(f.find(t, writes+test.text)), test.want)
+		})
+	}
+}
+
+// An option that meets the SLO only in the search's own run is not shown as meeting it.
+func TestRefutedOptionIsMarkedAsAMiss(t *testing.T) {
+	f := formula(func(r run) outcome { return fastIf(r.Node.IOThreads > 1 && !r.isFresh, rule.Load) })
+	report := render(t, reports.Advice(f.find(t, writes), false))
+	if !regexp.MustCompile(`(?m)^✗ +io-threads .*misses the SLO in a longer run`).MatchString(report) {
+		t.Errorf("the option is not marked as a miss:\n%s", report)
+	}
+}
+
+// No finding names a setting, so only the screen can find the one that matters.
+func TestScreen(t *testing.T) {
+	for name, test := range map[string]struct {
+		text    string
+		formula formula
+		want    string
+	}{
+		"nearest sufficient value": {"", func(r run) outcome { return fastIf(r.Node.Maxclients > 20_000, "") }, `
+			Has: first higher-maxclients
+			Has: higher-maxclients sets node.maxclients = 40000
+			Has: cause setting node.maxclients`},
+		"luck": {"", func(r run) outcome { return fastIf(r.Node.Maxclients > 20_000 && !r.isFresh, "") }, `
+			Lacks: tried .*
+			Lacks: cause .*`},
+		"failing instead of waiting": {"", func(r run) outcome {
+			if r.Client.Timeout > 0 {
+				return outcome{p99: ms, errorRate: 0.002}
+			}
+			return fastIf(false, "")
+		}, `
+			Lacks: tried .*
+			Lacks: cause .*`},
+		"two of three stated settings": {
+			"client = { timeout = '1ms', connections = 7, deadline = '2ms' }",
+			func(r run) outcome { return fastIf(r.Client.Timeout != ms && r.Client.Deadline != 2*ms, "") }, `
+			Has: cause setting client.timeout and setting client.deadline`},
+		"an assumption": {
+			"client.cpu_per_command = '1ms'",
+			func(r run) outcome { return fastIf(r.Client.CPUPerCommand.Mean() < ms, "") }, `
+			Has: cause setting client.cpu_per_command
+			Lacks: tried .*`},
+		"a last resort": {"node.tls = true", func(r run) outcome { return fastIf(!r.Node.TLS, "") }, `
+			Has: pass no-tls
+			Has: last-resort no-tls`},
+	} {
+		t.Run(name, func(t *testing.T) {
+			a, err := Find(t.Context(), test.formula.lab(), reading(writes+test.text).load(t))
+			if err != nil {
+				t.Fatal(err)
+			}
+			checkFacts(t, adviceFacts(a), test.want)
+		})
+	}
+}
+
+func TestCauses(t *testing.T) {
+	const parts = `workload.small = { kind = "keys", keys = "s", rate = "10/s" }
+workload.medium = { kind = "keys", keys = "m", rate = "100/s" }
+event.stall = { at = "1200ms", do = "stall", node = "primary 0", block_time = "1ms" }
+event.flush = { at = "1500ms", do = "flushall", node = "primary 0" }`
+	for want, isSlow := range map[string]func(run) bool{
+		"cause workload medium": func(r run) bool { return r.rate("medium") > 0 },
+		"cause workload small and workload medium": func(r run) bool {
+			return r.rate("small") > 0 || r.rate("medium") > 0
+		},
+		"trigger event flush": func(r run) bool { return r.hasEvent(fault.DoFlushAll) },
+		"trigger event stall and event flush": func(r run) bool {
+			return r.hasEvent(fault.DoStall) || r.hasEvent(fault.DoFlushAll)
+		},
+		"cause load": func(r run) bool { return r.rate("w") > 500 || r.rate("small") > 5 },
+		"":           func(r run) bool { return r.rate("medium") > 0 || r.isFresh }, // Its removal helps only by luck.
+	} {
+		a := formula(func(r run) outcome { return fastIf(!isSlow(r), "") }).find(t, writes+parts)
+		got := slices.DeleteFunc(adviceFacts(a), func(fact string) bool {
+			return !strings.HasPrefix(fact, "cause ") && !strings.HasPrefix(fact, "trigger ")
+		})
+		if strings.Join(got, "; ") != want {
+			t.Errorf("got %q, want %q", got, want)
+		}
+	}
+}
+
+// An interrupted search returns its partial results.
+func TestInterruptedSearch(t *testing.T) {
+	ctx, cancel := context.WithCancel(t.Context())
+	defer cancel()
+	f := formula(func(r run) outcome {
+		if r.isFresh && r.Duration > sec { // the longer run
+			cancel()
+		}
+		return fastIf(r.Node.IOThreads > 1, rule.Load)
+	})
+	a, err := Find(ctx, f.lab(), reading(writes).load(t))
+	if !errors.Is(err, context.Canceled) || a == nil || !a.Partial || a.Mitigations == nil ||
+		a.Mitigations[0].Retest.Rerun != nil {
+		t.Errorf("got %+v, %v", a, err)
+	}
+}
