@@ -2,6 +2,7 @@ package swarm
 
 import (
 	"testing"
+	"time"
 
 	"hotslot/internal/run/experiment"
 	"hotslot/internal/scenario"
@@ -16,7 +17,7 @@ func TestAdvice(t *testing.T) {
 	tier.Slow(t)
 	got, err := Run(
 		t.Context(),
-		Options{Seed: 1, Seeds: 8, Advice: true, Fixes: true},
+		Options{Seed: 1, Seeds: 8, Duration: time.Second, Advice: true, Fixes: true},
 		experiment.Shard{},
 		func(f *Failure) {
 			t.Error(f)
