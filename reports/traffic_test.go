@@ -1,19 +1,16 @@
-package gate
+package reports
 
 import (
 	"strings"
 	"testing"
 
-	"hotslot/reports"
 	"hotslot/result"
 )
-
-// This file tests the wording of changes in traffic. The other tests of the gate do not depend on it.
 
 // commentOn returns the text of the report on a comparison with the given changes.
 func commentOn(approvals []result.Approval, traffic ...result.TrafficChange) string {
 	strategies := []result.StrategyChanges{{Traffic: traffic}}
-	d := reports.Changes(&result.Changes{Approvals: approvals, Strategies: strategies})
+	d := Changes(&result.Changes{Approvals: approvals, Strategies: strategies})
 	all := d.Title
 	for _, b := range d.Blocks {
 		for _, l := range b.Lines {
