@@ -37,7 +37,7 @@ const shortlist = 6
 //
 //	problem RULE                the finding that is confirmed, or else the leading one
 //	problem KIND NAME           one of its subjects
-//	cause WHAT                  what an experiment has removed, such as "setting node.tls"; likewise trigger and cleared
+//	cause WHAT                  what an experiment removed, as in "setting node.tls"; likewise trigger and cleared
 //	order NAME NAME...          all options
 //	tried NAME VERDICT          any option
 //	recommended NAME SIDE       the first option, or its alternative
