@@ -139,7 +139,7 @@ func (p Program) StartCluster(t *testing.T) []*Server {
 // Apart from the given arguments, they differ from the defaults only in their addresses and timers.
 func (p Program) StartDefaultCluster(t *testing.T, extra ...string) (nodes []*Server) {
 	t.Helper()
-	var firstBusPort string
+	var meetFirst string
 	for i := range 3 {
 		busPort := FreePort()
 		args := []string{"--cluster-enabled", "yes", "--cluster-port", busPort, "--repl-diskless-sync-delay", "0",
@@ -150,10 +150,18 @@ func (p Program) StartDefaultCluster(t *testing.T, extra ...string) (nodes []*Se
 			n.Text(fmt.Sprintf("cluster addslotsrange %d %d", 8192*i, 8192*i+8191))
 		}
 		if i == 0 {
-			firstBusPort = busPort
-		} else {
-			n.Text("cluster meet 127.0.0.1 " + nodes[0].Port + " " + firstBusPort)
+			meetFirst = "cluster meet 127.0.0.1 " + n.Port + " " + busPort
 		}
+	}
+	for _, n := range nodes[1:] {
+		Eventually(t, "a node to meet the first", func() bool {
+			known := n.Text("cluster nodes")
+			// A node abandons a handshake after the node timeout, which a busy machine can exceed.
+			if strings.Count(known, "\n") == 1 {
+				n.Text(meetFirst)
+			}
+			return strings.Contains(known, nodes[0].Text("cluster myid"))
+		})
 	}
 	Eventually(t, "the replica to join", func() bool {
 		return nodes[2].Text("cluster replicate "+nodes[0].Text("cluster myid")) == "OK"
