@@ -108,6 +108,25 @@ func TestTribLeavesASlotBehind(t *testing.T) {
 	}
 }
 
+// redis-cli also applies --cluster-threshold to a node that has too few slots. The other
+// three nodes are less than 1% above their share of 4096 slots.
+func TestThresholdAppliesToNodeWithTooFewSlots(t *testing.T) {
+	for _, tt := range []struct {
+		name   string
+		ranges []string
+		want   []int
+	}{
+		{"2.4% short", []string{"0-3999", "4000-8127", "8128-12255", "12256-16383"}, []int{4096, 4096, 4096, 4096}},
+		{"1.5% short", []string{"0-4035", "4036-8151", "8152-12267", "12268-16383"}, []int{4036, 4116, 4116, 4116}},
+	} {
+		l := parseLayout(t, "N2 N3 N4", tt.ranges...)
+		_, end := mustRebalance(t, l, RebalanceOptions{Algorithm: redisCLIAlgorithm, Threshold: 2 * One})
+		if got := end.Counts(); !slices.Equal(got, tt.want) {
+			t.Errorf("%s: slot counts = %v, want %v", tt.name, got, tt.want)
+		}
+	}
+}
+
 // drawLayout generates a cluster of up to nine primaries in random order, with the slots
 // split into up to 40 ranges. Some primaries may own no slots.
 func drawLayout(t *rapid.T) *Layout {
