@@ -84,6 +84,32 @@ func TestHitRatesMatchRedis(t *testing.T) {
 	}
 }
 
+// volatile-ttl evicts the keys that expire soonest first, and never a key without a TTL.
+func TestVolatileTTLEvictsInOrderOfExpiry(t *testing.T) {
+	const hour = sim.Time(time.Hour)
+	expiries := []sim.Time{2 * hour, sim.Never, 4 * hour, hour, 3 * hour}
+	m := schema.Default[Memory]()
+	m.Maxmemory, m.MaxmemoryPolicy = 1<<20, "volatile-ttl"
+	m.MaxmemorySamples = 64 // enough to sample every key
+	db := New(&Keys{
+		Dataset:  Dataset{Count: 5, Values: slices.Repeat([]uint32{100}, 5), ExpireAt: expiries},
+		Costs:    new(Costs),
+		Overhead: clusterOverhead,
+		Memory:   m,
+	}, 0, 0)
+	for key := range wire.Key(len(expiries)) {
+		db.track(0, key)
+	}
+	deleted, _, full := db.PerformEvictions(0, 0)
+	var got []wire.Key
+	for _, d := range deleted {
+		got = append(got, d.Key)
+	}
+	if want := []wire.Key{3, 0, 4, 2}; !slices.Equal(got, want) || !full {
+		t.Errorf("evicted keys %v, still full: %t; want %v, true", got, full, want)
+	}
+}
+
 // With the eviction pool, sampled LRU comes close to exact LRU and beats sampling without a
 // pool.
 func TestPoolIsNearlyExact(t *testing.T) {
