@@ -228,6 +228,20 @@ func TestStampedeLock(t *testing.T) {
 	}
 }
 
+func TestStampedeLockIsReleasedWithoutRecheck(t *testing.T) {
+	h := newHarness(Config{}, Origin{
+		Concurrency:  1,
+		QueryTime:    sim.Constant(5 * ms),
+		LockTTL:      time.Second,
+		PollInterval: 10 * ms,
+	})
+	h.do(1*ms, wire.GET, 5)
+	h.check(t, "1ms GET 5", "2ms SET lock 5", "8ms SET 5", "8ms DEL lock 5", "8ms op0 OK")
+	if h.locked {
+		t.Error("the lock is still held after the value was written back")
+	}
+}
+
 func TestCrashFailsFillsAndWaiters(t *testing.T) {
 	h := newHarness(Config{Coalesce: CoalesceWait}, Origin{Concurrency: 1, QueryTime: sim.Constant(5 * ms)})
 	h.do(1*ms, wire.GET, 5)
