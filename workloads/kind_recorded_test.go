@@ -18,8 +18,14 @@ import (
 // record returns a recording made from the given CSV lines.
 func record(t *testing.T, lines ...string) *recording.Recording {
 	t.Helper()
+	return recordColumns(t, "time,command,key,size", lines...)
+}
+
+// recordColumns is like record, but takes the CSV header.
+func recordColumns(t *testing.T, header string, lines ...string) *recording.Recording {
+	t.Helper()
 	path := filepath.Join(t.TempDir(), "recording.csv")
-	if err := os.WriteFile(path, []byte("time,command,key,size\n"+strings.Join(lines, "\n")+"\n"), 0o666); err != nil {
+	if err := os.WriteFile(path, []byte(header+"\n"+strings.Join(lines, "\n")+"\n"), 0o666); err != nil {
 		t.Fatal(err)
 	}
 	r, err := recording.Read(path, "", nil, nil)
@@ -84,6 +90,21 @@ func TestReplay(t *testing.T) {
 		tt.spec.Recording = r
 		if got := describeReplay(t, tt.spec, 5); got != tt.want {
 			t.Errorf("%s: got %s, want %s", tt.name, got, tt.want)
+		}
+	}
+}
+
+// The configured TTL applies only to commands that were recorded without one.
+func TestRecordedTTLTakesPrecedence(t *testing.T) {
+	r := recordColumns(t, "time,command,key,size,ttl", "1,setex,a,10,60", "2,setex,b,10,")
+	spec := Spec{Kind: "recorded", Recording: r, ValueSize: 50, TTL: sim.Constant(time.Hour)}
+	load := build(t, spec).Loads(1, 0, 0)[0]
+	for n, want := range []time.Duration{time.Minute, time.Hour} {
+		var op wire.Op
+		load.Arrivals.Next()
+		load.Source.Op(uint64(n), &op)
+		if op.TTL != want {
+			t.Errorf("operation %d has TTL %v, want %v", n, op.TTL, want)
 		}
 	}
 }
