@@ -17,6 +17,7 @@ workload.b = { kind = "counter", key = "b", rate = "1/s" }
 	const buffer = `workload.c = { kind = "counter", key = "c", rate = "1/s", flush_interval = "1s" }` + "\n"
 	const clientCrash = `event.c = { at = "2s", node = "client 0", do = "crash-client" }`
 	const job = `workload.c = { kind = "burst", keys = ["c"], size = 9, from = "3s", every = "24h" }` + "\n"
+	const replicated = `cluster = { replicas = 1, node_timeout = "5s" }` + "\n"
 	event := func(action string) string {
 		return `event.e = { at = "2s", node = "primary 0", do = ` + action + " }\n"
 	}
@@ -34,6 +35,9 @@ workload.b = { kind = "counter", key = "b", rate = "1/s" }
 		{event(`"kill"`), "workloads.failing outside outages == 0", ""},
 		{event(`"kill", for = "5m"`), "lost_writes == 0", ""}, // There is no replica.
 		{event(`"kill", for = "1s"`), "lost_writes == 0", ""},
+		// A failover can take up to two node timeouts, so a node that restarts sooner may still be the primary.
+		{replicated + event(`"kill", for = "9s"`), "lost_writes == 0", ""},
+		{replicated + event(`"kill", for = "10s"`), "recovery_time < 60s", "lost_writes == 0"},
 		{event(`"stall", block_time = "2s"`), errorLimit, ""},
 		{event(`"kill"`) + `slo = "p99 < 5s"`, "p99 < 5s", "p99 outside outages < 1s"},
 		{buffer + event(`"kill"`), "recovery_time < 60s", "buffer.lost == 0"},
