@@ -128,3 +128,13 @@ func TestUnfinishedOutage(t *testing.T) {
 		t.Errorf("the verdict of the defaults is %v, want %v", got, result.Fail)
 	}
 }
+
+func TestBigKeyStartsAtOneMiB(t *testing.T) {
+	for size, want := range map[string]bool{"1048575B": false, "1MiB": true} {
+		s := variant(t, "big-string", `"20MB"`, `"`+size+`"`, `"3s"`, `"200ms"`, "5k/s", "100/s")
+		got := slices.ContainsFunc(s.Diagnostics, func(d result.Diagnostic) bool { return d.Rule == "big-key" })
+		if got != want {
+			t.Errorf("a value of %s is reported as a big key: %t, want %t", size, got, want)
+		}
+	}
+}
