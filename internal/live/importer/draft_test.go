@@ -489,6 +489,21 @@ func TestRecordingWithoutCounters(t *testing.T) {
 	}
 }
 
+// Each of two primaries holds 900 MB more than the workloads explain, and the setting is the total for the cluster.
+func TestExtraDataIsForAllPrimaries(t *testing.T) {
+	const used = "used_memory:1000000000\n"
+	d := draftOf(t, dumps.Member("1", "", "0-8191")+dumps.Member("2", "", "8192-16383"),
+		dumps.InfoPair("1", 10_000)+used, dumps.InfoPair("2", 10_000)+used)
+	d.MatchMemory(100e6, 0.5)
+	s, err := scenario.Parse("x", []byte(d.String()), scenario.Options{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	if got := s.Strategies[0].Settings.Cluster.ExtraData; got != 1800e6 {
+		t.Errorf("cluster.extra_data = %d, want 1.8 GB", got)
+	}
+}
+
 // Extra data goes on every node, so it cannot reproduce one node that is much fuller than the others.
 func TestUnevenMemory(t *testing.T) {
 	for used, differences := range map[string]int{"900000000": 0, "3000000": 1} {

@@ -85,6 +85,18 @@ func TestOrderWithoutAMiss(t *testing.T) {
 	checkOrder(t, healthy("baseline", hot), healthy("more machines", costs(6, 0)), healthy("useless", hot))
 }
 
+// A closed loop is judged by its throughput, of which more is better.
+func TestOrderByThroughput(t *testing.T) {
+	serves := func(rate float64) change {
+		return func(s *result.Strategy) {
+			s.Offered, s.Throughput = 0, result.One(rate)
+			s.Runs = []result.SeedMetrics{{Values: map[result.MetricKey]float64{{ID: metric.Throughput}: rate}}}
+		}
+	}
+	checkOrder(t, healthy("baseline", serves(100_000)), healthy("faster", serves(200_000)),
+		healthy("slower", serves(50_000)))
+}
+
 // Cross-zone transfer can cost more than extra machines.
 func TestPriceOutweighsMachines(t *testing.T) {
 	checkOrder(t, healthy("today", misses(9), costs(3, 900)), healthy("machines", costs(4, 1050)),

@@ -221,6 +221,24 @@ event.flush = { at = "1500ms", do = "flushall", node = "primary 0" }`
 	}
 }
 
+// Latency leaves out the operations that fail. If the P99 falls without a workload only as errors rise, that does not
+// show the workload to be the cause.
+func TestFailingInsteadOfWaitingIsNoRelief(t *testing.T) {
+	const small = `workload.small = { kind = "keys", keys = "s", rate = "10/s" }`
+	for errorRate, want := range map[float64]string{
+		0:    "Has: cause workload small",
+		0.02: "Lacks: cause .*",
+	} {
+		f := formula(func(r run) outcome {
+			if r.rate("small") == 0 {
+				return outcome{p99: ms, errorRate: errorRate}
+			}
+			return fastIf(false, "")
+		})
+		checkFacts(t, adviceFacts(f.find(t, writes+small)), want)
+	}
+}
+
 // An interrupted search returns its partial results.
 func TestInterruptedSearch(t *testing.T) {
 	ctx, cancel := context.WithCancel(t.Context())

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"math"
 	"testing"
+	"time"
 
 	"hotslot/internal/metric"
 	"hotslot/internal/run/experiment"
@@ -155,6 +156,26 @@ func TestInconclusiveRunIsNoBound(t *testing.T) {
 	c, err := formula{spread: 0.1}.searcher("seeds=5", "slo=p99 < 250us").MaxThroughput(t.Context(), Query{})
 	if err != nil || c.Factor[0] > 2.53 || c.Factor[0] < 2.2 || c.Factor[1] < 3.48 || c.IsUnlimited() {
 		t.Errorf("got %v and %v, want a range from about 2.4 to over 3.48, if it has an upper end", c.Factor, err)
+	}
+}
+
+// The cluster recovers at once at a light load, but has a backlog to clear at the full load. It may take the whole
+// limit on recovery_time for that.
+func TestBacklogMayLastUntilTheRecoveryLimit(t *testing.T) {
+	for backlog, want := range map[time.Duration]result.Verdict{
+		50 * time.Second: result.Pass,
+		70 * time.Second: result.Fail,
+	} {
+		untilCleared := func(s *scenario.Scenario, utilization float64) float64 {
+			if utilization > 0.1 && s.Strategies[0].Settings.Duration < backlog {
+				return 10e3
+			}
+			return 0
+		}
+		s := formula{extra: untilCleared}.searcher(`slo=["p99 < 1ms", "recovery_time < 60s"]`)
+		if c := lose(t, s, Query{}, "primary 0"); c.SLO.Verdict != want || c.Kind != result.FailureRun {
+			t.Errorf("with a backlog for %v: got %s in a %s run, want %s", backlog, c.SLO.Verdict, c.Kind, want)
+		}
 	}
 }
 
