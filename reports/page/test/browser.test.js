@@ -490,6 +490,7 @@ const SCREENS = [
 test("every lesson and exercise can be completed", async () => {
   const page = await open("lessons", { reducedMotion: "reduce", bypassCSP: true });
   await page.addScriptTag({ content: axeCore.source });
+  await page.exposeFunction("cpuMillis", await cpuClock(page));
   const lessons = contentOf(readFileSync(pageFile("lessons"), "utf8"));
   assert.equal(lessons.length, 15);
   for (const [i, { id }] of lessons.entries()) {
@@ -725,10 +726,20 @@ async function openClusterLesson(lesson, options = { reducedMotion: "reduce" }) 
 
 const median = (values) => values.toSorted((a, b) => a - b)[values.length >> 1];
 
+/** Returns a function that reads the CPU time that pages and their workers have used since this call, in ms. */
+async function rendererCpuClock() {
+  const session = await browser.newBrowserCDPSession();
+  const renderers = async () =>
+    (await session.send("SystemInfo.getProcessInfo")).processInfo.filter(({ type }) => type === "renderer");
+  const start = new Map((await renderers()).map(({ id, cpuTime }) => [id, cpuTime]));
+  return async () =>
+    (await renderers()).reduce((sum, { id, cpuTime }) => sum + 1000 * (cpuTime - (start.get(id) ?? 0)), 0);
+}
+
 test("every task of the cluster figures can be solved, and a native engine shows the same", async (t) => {
   const engine = path.join(directory, "engine");
   execFileSync("go", ["build", "-o", engine, "./internal/engine"], { cwd: repository });
-  const elapsed = [];
+  const times = [];
   for (const [lesson, walkthroughs] of Object.entries(WALKTHROUGHS)) {
     const page = await openClusterLesson(lesson);
     assert.equal(await page.locator(`[data-lesson=${lesson}] figure.cluster`).count(), walkthroughs.length);
@@ -746,7 +757,10 @@ test("every task of the cluster figures can be solved, and a native engine shows
       assert.match(await cluster.verdict(), /^Solved\./, `${lesson} ${i}`);
 
       const exchanges = await page.evaluate(() => window.exchanges.splice(0));
-      elapsed.push(...exchanges.map(({ elapsedMs }) => elapsedMs));
+      const cpuMillis = await rendererCpuClock();
+      await page.evaluate(() => window.repeatRequest());
+      times.push(await cpuMillis());
+
       const { request, json } = exchanges.find(
         (e) => e.request.figure.cluster?.actions.length === steps.length,
       );
@@ -763,10 +777,11 @@ test("every task of the cluster figures can be solved, and a native engine shows
     assert.equal(await page.locator(".solved-before").count(), walkthroughs.length);
   }
   // Each request replays at least 30 s of the run, and returns a clip of which 3 s are new.
+  const millis = median(times);
   t.diagnostic(
-    `a clip takes ${median(elapsed).toFixed(0)} ms, and at most ${Math.max(...elapsed).toFixed(0)} ms`,
+    `a clip takes ${millis.toFixed(0)} ms of CPU time, and at most ${Math.max(...times).toFixed(0)} ms`,
   );
-  assert.ok(median(elapsed) < 3000 / 5, "the engine is less than five times as fast as the clock");
+  assert.ok(millis > 0 && millis < 3000 / 5, "the engine is less than five times as fast as the clock");
 });
 
 test("rewinding a cluster figure, repeating an action or following its link gives the same state", async () => {

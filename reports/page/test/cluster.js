@@ -30,7 +30,10 @@ export const WALKTHROUGHS = {
   ],
 };
 
-/** Runs in the page before its script, and records each exchange with the engine in window.exchanges. */
+/**
+ * Runs in the page before its script, and records each exchange with the engine in window.exchanges.
+ * window.repeatRequest sends the latest message again, and waits for the response.
+ */
 export function recordExchanges() {
   window.exchanges = [];
   const { postMessage } = Worker.prototype;
@@ -38,6 +41,11 @@ export function recordExchanges() {
     const record = ({ data }) => window.exchanges.push({ request: message.request, ...data });
     if (message.request) this.addEventListener("message", record, { once: true });
     postMessage.call(this, message);
+    window.repeatRequest = () =>
+      new Promise((resolve) => {
+        this.addEventListener("message", () => resolve(), { once: true });
+        postMessage.call(this, message);
+      });
   };
 }
 

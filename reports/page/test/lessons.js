@@ -1,8 +1,11 @@
 // Functions that browser.test.js runs inside the lessons page. Each takes a lesson's <article> and
 // returns a list of problems. They cannot refer to anything outside their own bodies.
 
-/** Uses every recorded option, tool and quiz of a lesson. The browser must prefer reduced motion. */
-export function completeLesson(article) {
+/**
+ * Uses every recorded option, tool and quiz of a lesson. The browser must prefer reduced motion, and the
+ * caller must provide the clock, window.cpuMillis.
+ */
+export async function completeLesson(article) {
   const problems = [];
   const check = (ok, problem) => ok || problems.push(problem);
   const all = (parent, selector) => [...parent.querySelectorAll(selector)];
@@ -40,15 +43,17 @@ export function completeLesson(article) {
     };
     playThrough();
     for (const button of all(figure, ".options button")) {
-      const [start, before, wasSelected] = [performance.now(), appearance(), button.ariaPressed === "true"];
+      const start = await window.cpuMillis();
+      const [before, wasSelected] = [appearance(), button.ariaPressed === "true"];
       const answerWasHidden = spoilers[0]?.hidden;
       button.click();
-      check(performance.now() - start < 1000, `"${button.textContent}" took more than a second`);
       check(wasSelected || appearance() !== before, `"${button.textContent}" changed nothing`);
       if (answerWasHidden) {
         const isFixed = figure.querySelector(".feedback.good") !== null;
         check(spoilers[0].hidden !== isFixed, `"${button.textContent}" and the answer's visibility disagree`);
       }
+      const millis = (await window.cpuMillis()) - start;
+      check(millis < 1000, `"${button.textContent}" took ${millis} ms of CPU time`);
       playThrough();
     }
   }
