@@ -48,8 +48,7 @@ fmt: ## Format the Go code, and wrap its lines at 120 columns
 
 lint: ## Run golangci-lint, and check the import order and go.mod
 	$(call dev,importorder) docs/design/architecture.md
-	$(GOLANGCI_LINT) run
-	cd dev && $(GOLANGCI_LINT) run
+	cd dev && $(GOLANGCI_LINT) run ../... ./...
 	go mod tidy -diff
 	go mod tidy -C dev -diff
 
