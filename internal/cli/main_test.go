@@ -114,7 +114,8 @@ func TestMain(m *testing.M) {
 	})
 }
 
-// A suite runs the tests with settings that do not apply when the test binary acts as the command.
+// A suite runs the tests with less frequent garbage collection and without drawing PNG files. Neither applies
+// when the test binary runs as the simulate command.
 type suite struct{ *testing.M }
 
 func (s suite) Run() int {

@@ -110,8 +110,8 @@ func TestUnusedSettingNotesAreTrue(t *testing.T) {
 	}
 }
 
-// checkUnused checks cases with the same base scenario, none of which may have an effect. To save runs, it makes
-// all changes at once. If that shows anything, it checks each half, because settings can also enable each other.
+// checkUnused checks that none of the cases, which share a base scenario, changes the result. To save runs, it applies
+// them all at once. If the result differs, it bisects the cases, because one setting can enable another.
 func checkUnused(t *testing.T, cases []settingCase) {
 	switch {
 	case len(cases) == 1:

@@ -11,8 +11,8 @@ import (
 
 // shippedCases are about the scenarios that ship with the program, with one seed unless set says otherwise. Those that
 // need a search stop after it, because confirming would triple their time. The largest scenarios are scaled down, with
-// a shorter run or with less load on slower nodes. A closed loop has no limit of its own to miss, so it is asked for
-// about 20% more throughput.
+// a shorter run or with less load on slower nodes. A closed-loop scenario meets the default SLO, so its case sets
+// a throughput limit about 20% above the baseline.
 var shippedCases = []adviceCase{
 	{file: "copying-hot-keys", works: "local-cache key-copies"},
 	{file: "lock-holder-dies", works: "request-coalescing", partial: true},

@@ -46,7 +46,7 @@ func TestEveryMitigationIsShownToWork(t *testing.T) {
 var incidentCases = []adviceCase{
 	{file: "one-list", first: "split-key", never: "local-cache", isQuick: true},
 	{file: "removed-shard", first: "topology-refresh"},
-	// A question, because the file does not say that the kill is planned.
+	// The handover is offered only as a question, because the file does not say that the kill is planned.
 	{file: "planned-restart", works: "handover", searches: true},
 	{file: "capped-retries", first: "retries"},
 	{file: "one-queue-tag", first: "split-hash-tag", never: "remove-hash-tag"},

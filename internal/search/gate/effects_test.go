@@ -582,7 +582,7 @@ func exempts(entry string, calls float64) expectation {
 	return shows(effect{Kind: result.StartupApplied, Level: result.ChangeNoted, Subject: entry, After: calls})
 }
 
-// Expectations of startup entries that have no effect.
+// These are the expected changes when the gate ignores a startup entry.
 var (
 	recurs = shows(effect{Kind: result.StartupIgnored, Level: result.ChangeNoted},
 		func(e effect) bool { return e.After > 0 })
