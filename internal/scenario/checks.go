@@ -98,6 +98,7 @@ func (b *binder) checkVersion(tree *value, s *Settings) {
 		since("redis-4.0", tomlindex.Join(tomlindex.Join("event", name), "async"), true)
 	}
 	since("redis-4.0", "node.lazyfree_lazy_eviction", true)
+	since("redis-4.0", "node.lazyfree_lazy_expire", true)
 	since("redis-4.0", "node.replica_lazy_flush", true)
 	since("redis-4.0", "cluster.replica_no_failover", true)
 	since("redis-6.0", "node.lazyfree_lazy_user_del", true)

@@ -71,7 +71,8 @@ func directivesOf(t *testing.T, s *Settings) (server, sentinel []string) {
 
 // switchesOff sets the switches whose defaults depend on the version.
 const switchesOff = "node.lazyfree_lazy_eviction=false; node.lazyfree_lazy_user_del=false; " +
-	"node.lazyfree_lazy_user_flush=false; node.repl_diskless_sync=false; node.replica_lazy_flush=false"
+	"node.lazyfree_lazy_expire=false; node.lazyfree_lazy_user_flush=false; " +
+	"node.repl_diskless_sync=false; node.replica_lazy_flush=false"
 
 func TestEveryDirectiveHasLine(t *testing.T) { directivesOf(t, settingsWith(t, switchesOff)) }
 
@@ -95,6 +96,8 @@ func TestDirectivesOnRealServers(t *testing.T) {
 			"--tls-auth-clients",
 			"no",
 			"--lazyfree-lazy-eviction",
+			"no",
+			"--lazyfree-lazy-expire",
 			"no",
 			"--lazyfree-lazy-user-del",
 			"no",

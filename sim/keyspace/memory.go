@@ -19,6 +19,7 @@ type Memory struct {
 	MaxmemorySamples int    `toml:"maxmemory_samples" grid:"true" default:"5" range:"1 to 64" directive:"maxmemory-samples" about:"number of keys sampled for each eviction"`
 	EvictionTenacity int    `toml:"maxmemory_eviction_tenacity" grid:"true" default:"10" range:"0 to 100" directive:"maxmemory-eviction-tenacity" about:"higher values let eviction delay commands for longer; 100 means no limit; since Redis 6.2"`
 	LazyEviction     *bool  `toml:"lazyfree_lazy_eviction" directive:"lazyfree-lazy-eviction" about:"free evicted collections in a background thread; the default depends on the version"`
+	LazyExpire       *bool  `toml:"lazyfree_lazy_expire" directive:"lazyfree-lazy-expire" about:"free expired collections in a background thread; the default depends on the version"`
 	LazyDel          *bool  `toml:"lazyfree_lazy_user_del" directive:"lazyfree-lazy-user-del" about:"make DEL behave like UNLINK; the default depends on the version"`
 	LazyFlush        *bool  `toml:"lazyfree_lazy_user_flush" directive:"lazyfree-lazy-user-flush" about:"make FLUSHALL behave like FLUSHALL ASYNC; the default depends on the version"`
 	LFULogFactor     int    `toml:"lfu_log_factor" default:"10" range:"0 to 1000000" directive:"lfu-log-factor" about:"higher values make LFU access counters grow more slowly"`

@@ -71,7 +71,7 @@ func (db *database) expireIfNeeded(at sim.Time, key wire.Key) sim.Time {
 	if db.mayExpire() {
 		if d, deleted := db.keys.DeleteExpired(at, key); deleted {
 			db.propagateDeletion(d)
-			db.proc.usage.Total.Expired++
+			db.proc.usage.RecordExpiration(d.At, d.Key, d.Duration)
 			return d.At
 		}
 	}
@@ -86,8 +86,8 @@ func (db *database) activeExpireCycle(at sim.Time, limit time.Duration, view *sl
 	expired, end := db.keys.ActiveExpireCycle(at, limit, view, shard)
 	for _, d := range expired {
 		db.propagateDeletion(d)
+		db.proc.usage.RecordExpiration(d.At, d.Key, d.Duration)
 	}
-	db.proc.usage.Total.Expired += uint64(len(expired))
 	db.proc.sampleLatency(latencyExpireCycle, end, end.Sub(at))
 	return db.proc.spendUntil(at, serverstats.Expiration, end)
 }

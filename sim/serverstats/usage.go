@@ -31,6 +31,7 @@ type Usage struct {
 	ReplicaCommands uint64                      // commands with keys that the node executed as a replica
 	Misses          uint64                      // lookups of missing keys (keyspace_misses)
 
+	Expirations     CallUsage // one call per expired key
 	Evictions       CallUsage // one call per evicted key
 	EvictedElements uint64    // elements of evicted lists
 	OutOfMemory     uint64    // commands rejected with an OOM error
@@ -191,6 +192,14 @@ func (u *Usage) RecordMiss(at sim.Time, op wire.OpID) {
 			s.samples[len(s.samples)-1].Missed = true
 		}
 		u.meter.MissesByWorkload[op.Workload()]++
+	}
+}
+
+// RecordExpiration counts the deletion of an expired key.
+func (u *Usage) RecordExpiration(at sim.Time, key wire.Key, work time.Duration) {
+	u.Total.Expired++
+	if u.meter.Measuring(at) {
+		u.Expirations.add(work, key, 1)
 	}
 }
 

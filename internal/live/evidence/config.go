@@ -29,7 +29,7 @@ var ServerSettings = []ServerSetting{
 	{"no-appendfsync-on-rewrite", "no"}, {"auto-aof-rewrite-percentage", "100"},
 	{"auto-aof-rewrite-min-size", "67108864"},
 	{"maxmemory-eviction-tenacity", "10"}, {"lazyfree-lazy-eviction", ""}, {"lazyfree-lazy-user-del", ""},
-	{"lazyfree-lazy-user-flush", ""},
+	{"lazyfree-lazy-user-flush", ""}, {"lazyfree-lazy-expire", ""},
 	{"repl-diskless-sync", ""}, {"repl-diskless-sync-delay", "5"}, {"replica-lazy-flush", ""},
 	{"replica-serve-stale-data", "yes"}, {"min-replicas-max-lag", "10"},
 	{"cluster-allow-replica-migration", "yes"},

@@ -139,13 +139,21 @@ func (r *Run) GrowingCollection() (key wire.Key, elements uint32, grows bool) {
 	n := r.cl.ListElements
 	key, elements = r.cl.Nodes[0].DB().LongestList()
 	capped := slices.ContainsFunc(r.clients.workloads, func(w Workload) bool {
-		return w.Spec.MaxLength > 0 && key >= w.First && int(key-w.First) < w.Keys().Len()
+		return w.Spec.MaxLength > 0 && w.has(key)
 	})
 	// A random walk of n steps stays within 3√n of its start. Many keys that each get their first few
 	// elements pass that test together, so the longest must also pass it alone.
 	exceedsChance := func(growth, steps float64) bool { return growth > 3*math.Sqrt(steps) }
 	return key, elements, !capped && exceedsChance(float64(elements), float64(elements)) &&
 		exceedsChance(float64(n[len(n)-1]-slices.Min(n)), float64(r.clients.all.Ops[wire.WriteOp]))
+}
+
+// has reports whether key is one of the keys of w.
+func (w Workload) has(key wire.Key) bool { return key >= w.First && int(key-w.First) < w.Keys().Len() }
+
+// WorkloadOf returns the index of the first workload that has key.
+func (r *Run) WorkloadOf(key wire.Key) int {
+	return slices.IndexFunc(r.clients.workloads, func(w Workload) bool { return w.has(key) })
 }
 
 // HasEvictedKeys reports whether a node evicted a key of w during the measured interval.

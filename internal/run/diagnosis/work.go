@@ -135,10 +135,22 @@ func onWork(c serverstats.Category, describe func(*thread, *finding), actions ..
 			name := map[fault.Do]string{fault.DoSlowCommand: "a slow command", fault.DoFork: "a fork"}[e.Do]
 			subjects, culprit = refs(eventRef(e.Name)), say("%s (event %s)", cmp.Or(name, collect.WorkName(c)), e.Name)
 		}
+		if key, ok := t.slowDeletion(c); ok {
+			subjects = refs(t.keyRef(key), t.workloadRef(t.WorkloadOf(key)))
+			culprit = say("%s, such as the big key %s,", collect.WorkName(c), subjects[0].Name)
+		}
 		if f := t.blame(weight, match, subjects, culprit); describe != nil {
 			describe(t, f)
 		}
 	})
+}
+
+// slowDeletion returns the key that took longest to free in work of category c, if that alone delays operations.
+func (t *thread) slowDeletion(c serverstats.Category) (key wire.Key, ok bool) {
+	u := t.usage(t.node)
+	d := map[serverstats.Category]serverstats.CallUsage{
+		serverstats.Expiration: u.Expirations, serverstats.Eviction: u.Evictions}[c]
+	return d.Key, t.episodic && d.Count > 0 && d.Longest >= t.delay.long()
 }
 
 // eventOn returns the longest scenario event with one of the given actions that hit a node or its

@@ -161,6 +161,11 @@ slo = ["p99 < 5ms"]
 workload.w = { kind = "keys", keys = "k:%d", count = 200, rate = "500/s" }
 workload.del = { kind = "keys", keys = "s:%d", count = 40, type = "set", elements = 300_000, value_size = "24B",
 	rate = "2/s", mix.del = 1 }`},
+	"big key that expires": {isQuick: true, first: "lazy-free", never: "ttl-jitter", file: `duration = "3s"
+slo = ["max{workload: w} < 50ms"]
+workload.w = { kind = "keys", keys = "k:%d", count = 200, rate = "500/s" }
+workload.stats = { kind = "keys", keys = "stats:today", type = "hash", elements = 2_000_000, value_size = "20B",
+	ttl = "2s", rate = "1/s", mix = { hget = 0.99, expire = 0.01 } }`},
 	"flush": {works: "async-flush", file: `duration = "3s"
 slo = ["p99 < 5ms"]
 workload.w = { kind = "keys", keys = "k:%d", count = 900_000, rate = "500/s" }

@@ -142,15 +142,17 @@ var commandMitigations = []mitigation{{
 	apply:      eachCulprit((*problem).lighterScript),
 }, {
 	name:     "lazy-free",
-	fixes:    causes{rule.SlowCommand, rule.Eviction},
-	when:     "large collections are deleted or evicted",
+	fixes:    causes{rule.SlowCommand, rule.Eviction, rule.Expiration},
+	when:     "large collections are deleted, evicted or expire",
 	change:   "free large values in a background thread (UNLINK, or the lazyfree settings)",
 	tradeOff: "the memory is released a little later",
 	apply: func(p *problem) edit {
-		frees := p.anyWorkload(func(w *scenario.Workload) bool {
-			return w.Elements >= bigCollection &&
-				(p.outcome.Cost.Evicted > 0 || slices.ContainsFunc(w.Executed(), named("del")))
-		})
+		anyBig := func(isFreed func(*scenario.Workload) bool) bool {
+			return p.anyWorkload(func(w *scenario.Workload) bool { return w.Elements >= bigCollection && isFreed(w) })
+		}
+		deletes := anyBig(func(w *scenario.Workload) bool { return slices.ContainsFunc(w.Executed(), named("del")) })
+		evicts := anyBig(func(*scenario.Workload) bool { return p.outcome.Cost.Evicted > 0 })
+		expires := anyBig(func(w *scenario.Workload) bool { return !w.TTL.IsZero() })
 		e := set("node.lazyfree_lazy_user_del", true)
 		if p.Cluster.OlderThan("redis-6.0") { // UNLINK is older than the setting
 			e = p.eachWorkload(func(w *scenario.Workload) edit {
@@ -160,8 +162,9 @@ var commandMitigations = []mitigation{{
 		if !p.Cluster.Has(wire.UNLINK) {
 			e = p.upgradeFor(e, "delete large values with UNLINK")
 		}
-		return e.alsoIf(p.outcome.Cost.Evicted > 0, "node.lazyfree_lazy_eviction", true,
-			"turn on lazyfree-lazy-eviction").onlyIf(frees)
+		return e.onlyIf(deletes).
+			alsoIf(evicts, "node.lazyfree_lazy_eviction", true, "turn on lazyfree-lazy-eviction").
+			alsoIf(expires, "node.lazyfree_lazy_expire", true, "turn on lazyfree-lazy-expire")
 	},
 }, {
 	name:     "paged-reads",

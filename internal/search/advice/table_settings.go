@@ -196,6 +196,7 @@ var adjustables = []adjustable{
 		higher: caveat("only postpones the rewrite")},
 
 	{path: "node.lazyfree_lazy_eviction", higher: freesLater},
+	{path: "node.lazyfree_lazy_expire", higher: freesLater},
 	{path: "node.lazyfree_lazy_user_del", higher: freesLater},
 	{path: "node.lazyfree_lazy_user_flush", higher: freesLater},
 	{path: "node.maxmemory_samples"},
