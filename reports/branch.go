@@ -25,6 +25,7 @@ func Branch(b *result.Branch) *doc.Document {
 var obstacleTexts = map[result.Obstacle]string{
 	result.ScenarioDeleted: "a scenario was deleted, or no longer matches the patterns, so it is no longer checked",
 	result.BaseInvalid:     "the base version of this scenario is invalid, so regressions are not checked",
+	result.BaseInvented:    "the base version of this scenario has an invented load, so regressions are not checked",
 	result.TestIgnored:     "the scenario no longer reads the recording, so changes to the code are not checked",
 	result.ScenarioInvalid: "a scenario is invalid",
 	result.BaseMissing:     "the base commit could not be found",

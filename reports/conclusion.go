@@ -16,6 +16,8 @@ import (
 func Conclusion(r *result.Result) string {
 	base, lead := &r.Strategies[r.Baseline], r.Lead()
 	switch {
+	case len(base.SLO.Invented) > 0:
+		return DescribeInvented(&r.Scenario.Evidence)
 	case lead == nil && (len(r.Strategies) == 1 || base.SLO.IsMet()):
 		return base.Name + " " + describeOutcome(base) + "."
 	case lead == nil:
@@ -260,7 +262,7 @@ func noteLines(r *result.Result, rows []*result.Strategy) []doc.Line {
 	leading := cmp.Or(subjectOf(r).Cause(), new(result.Diagnostic))
 	for _, s := range rows {
 		switch p := s.Problem(); {
-		case s.SLO.Verdict == result.Inconclusive:
+		case s.SLO.Verdict == result.Inconclusive && len(s.SLO.Invented) == 0: // The conclusion covers all of those.
 			open.add(s.Name, listDeciding(&s.SLO))
 		case s.SLO.Verdict == result.Fail && p != nil && !repeats(p, leading):
 			i := slices.IndexFunc(groups, func(g []*result.Strategy) bool { return repeats(p, g[0].Problem()) })

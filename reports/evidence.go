@@ -34,11 +34,24 @@ func Caveats(e *result.Evidence) (lines []doc.Line) {
 		lines = append(lines, line("ESTIMATED", text.Capitalize(text.List(estimates))+". See [basis] in the scenario."))
 	}
 	for _, in := range e.Inputs {
-		if in.Basis != result.Estimated || in.Matters() {
+		if in.Basis == result.Unknown || in.Matters() {
 			lines = append(lines, unknownLines(in)...)
 		}
 	}
 	return lines
+}
+
+// DescribeInvented says why there is no verdict, and what to collect. It returns "" if no input is invented.
+func DescribeInvented(e *result.Evidence) string {
+	var all []string
+	for _, in := range e.Inputs {
+		if in.Basis == result.Invented {
+			all = append(all, fmt.Sprintf("Inconclusive, because the %s is invented: %s. To find out, %s, and import that. "+
+				"Or set it in the scenario, and remove the [[basis.inputs]] table named %q.",
+				in.Name, cmp.Or(in.Detail, "no source shows it"), cmp.Or(in.Remedy, "measure it"), in.Name))
+		}
+	}
+	return strings.Join(all, " ")
 }
 
 // unknownLines says how an answer depends on an unknown input.

@@ -23,6 +23,9 @@ func describeVerdict(slo *result.SLO) string {
 
 // listDeciding lists the thresholds and events because of which the SLO is not met.
 func listDeciding(slo *result.SLO) string {
+	if len(slo.Invented) > 0 {
+		return "an invented " + text.List(slo.Invented)
+	}
 	var all []string
 	for _, t := range slo.With(slo.Verdict) {
 		all = append(all, t.Expr+describeMeasured(t))

@@ -36,9 +36,10 @@ type Obstacle string
 // Values of Obstacle. Those from ScenarioInvalid on are failures.
 const (
 	ScenarioNew     Obstacle = "new"
-	ScenarioDeleted Obstacle = "deleted"      // a warning
-	BaseInvalid     Obstacle = "base-invalid" // a warning
-	TestIgnored     Obstacle = "test-ignored" // a warning; only the earlier version reads the test's recording
+	ScenarioDeleted Obstacle = "deleted"       // a warning
+	BaseInvalid     Obstacle = "base-invalid"  // a warning
+	BaseInvented    Obstacle = "base-invented" // a warning; the earlier version has an [Invented] input
+	TestIgnored     Obstacle = "test-ignored"  // a warning; only the earlier version reads the test's recording
 	ScenarioInvalid Obstacle = "invalid"
 	BaseMissing     Obstacle = "base-missing"
 	TestFailed      Obstacle = "test-failed"
@@ -48,7 +49,9 @@ const (
 )
 
 // Warns reports whether o is only a warning.
-func (o Obstacle) Warns() bool { return o == ScenarioDeleted || o == BaseInvalid || o == TestIgnored }
+func (o Obstacle) Warns() bool {
+	return o == ScenarioDeleted || o == BaseInvalid || o == BaseInvented || o == TestIgnored
+}
 
 // Fails reports whether o kept the check from judging a scenario at all.
 func (o Obstacle) Fails() bool { return o != "" && o != ScenarioNew && !o.Warns() }

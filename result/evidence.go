@@ -47,13 +47,16 @@ func (n NodeFit) OpsFit() bool {
 	return n.Ops == 0 || math.Abs(n.SimulatedOps-n.Ops) <= max(fitTolerance*n.Ops, 10)
 }
 
-// Estimated is the [Basis] of a value that is derived from incomplete measurements.
-const Estimated Basis = "estimated"
+// Values of [Basis] that only an [Input] has.
+const (
+	Estimated Basis = "estimated" // derived from incomplete measurements
+	Invented  Basis = "invented"  // unknown, and every verdict depends on it, as on the load
+)
 
 // An Input is a part of a scenario, such as its load, and the evidence for it.
 type Input struct {
 	Name   string `json:"name" toml:"name" about:"what was not measured, such as \"load\""`
-	Basis  Basis  `json:"basis" toml:"basis" choices:"estimated, unknown" about:"whether the scenario has an estimate or only a placeholder"`
+	Basis  Basis  `json:"basis" toml:"basis" choices:"estimated, unknown, invented" about:"whether the scenario has an estimate or only a placeholder; while an input is invented, every verdict is inconclusive"`
 	Detail string `json:"detail" toml:"detail" about:"where the value comes from, or why it is unknown"`
 	Remedy string `json:"remedy,omitzero" toml:"remedy" about:"how to measure it, such as \"run redis-cli cluster nodes\""`
 	Cases  []Case `json:"cases,omitempty" toml:"cases" about:"extremes that fit the measurements, starting with the scenario as written; run, advise and capacity simulate each one"`
@@ -149,6 +152,16 @@ func (in Input) Matters() bool {
 	return slices.ContainsFunc(in.Cases, func(c Case) bool {
 		return !slices.EqualFunc(c.Answers, in.Cases[0].Answers, same)
 	})
+}
+
+// Invented returns the names of the inputs that are [Invented], or nil if a verdict is possible.
+func (e *Evidence) Invented() (names []string) {
+	for _, in := range e.Inputs {
+		if in.Basis == Invented {
+			names = append(names, in.Name)
+		}
+	}
+	return names
 }
 
 // IsAmbiguous reports whether the answer depends on an input that is unknown.

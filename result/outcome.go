@@ -20,7 +20,7 @@ const (
 // Inconclusive otherwise.
 func (s *Strategy) Outcome() Verdict {
 	switch {
-	case s.Expect == ExpectAny:
+	case s.Expect == ExpectAny && len(s.SLO.Invented) == 0:
 		return Pass
 	case s.SLO.Verdict != Pass && s.SLO.Verdict != Fail:
 		return Inconclusive
@@ -65,6 +65,8 @@ func (r *Result) Err() error {
 		case s.Outcome() == Pass:
 		case s.SLO.IsMet():
 			add(s.Name, "the SLO is met, but the scenario expects a miss")
+		case len(s.SLO.Invented) > 0:
+			add(s.Name, "there is no verdict on an invented "+strings.Join(s.SLO.Invented, " and "))
 		case len(own) == 0:
 			add(s.Name, "the run ended too early for a verdict")
 		default:

@@ -13,6 +13,8 @@ type SLO struct {
 	Unfinished []string `json:"unfinished_events,omitempty"`
 	// workloads whose [Job] was unfinished in some run
 	UnfinishedJobs []string `json:"unfinished_jobs,omitempty"`
+	// inputs, such as the load, that are [Invented] and make every threshold inconclusive
+	Invented []string `json:"invented_inputs,omitempty"`
 	// Distance is the product of the factors by which the mean values exceed their limits, or 1 if none does.
 	Distance float64 `json:"distance"`
 }

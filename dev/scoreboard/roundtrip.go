@@ -61,7 +61,7 @@ var briefKinds = strings.Fields("hot-key-spike rising-load on-off burst")
 
 // isConfident reports whether a verdict has no failed fit, no symptom and no guess that could change it.
 func isConfident(e *result.Evidence) bool {
-	return len(e.Misfits())+len(e.Differences)+len(e.Symptoms) == 0 &&
+	return len(e.Misfits())+len(e.Differences)+len(e.Symptoms)+len(e.Invented()) == 0 &&
 		!slices.ContainsFunc(e.Inputs, func(in result.Input) bool {
 			return in.Basis == result.Unknown && (!in.IsAnswered() || in.Matters())
 		})

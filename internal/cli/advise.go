@@ -77,6 +77,9 @@ func (m *Main) advise(ctx context.Context, file string, f *adviseFlags) error {
 	if status != exitPassed {
 		return status
 	}
+	if err := m.declineInvented(file, &loaded[0].Basis.Evidence); err != nil {
+		return err
+	}
 	to := destination{format: f.format, out: f.out, inputs: []string{file}, quiet: f.quiet, details: f.details}
 	if err := adviceAnswer.check(to); err != nil {
 		return m.fail(err)

@@ -180,6 +180,9 @@ func (m *Main) capacity(ctx context.Context, file string, f *capacityFlags) erro
 	if status != exitPassed {
 		return status
 	}
+	if err := m.declineInvented(file, &loaded[0].Basis.Evidence); err != nil {
+		return err
+	}
 	q, largest := &f.question, loaded[0]
 	if q.Vary != "" {
 		if loaded[0].Sweeps(q.Vary) { // The names of the strategies would state values that they no longer have.

@@ -151,6 +151,13 @@ type side struct {
 	result   *result.Result     // nil for a scenario
 }
 
+func (s side) evidence() *result.Evidence {
+	if s.scenario == nil {
+		return &s.result.Scenario.Evidence
+	}
+	return &s.scenario.Basis.Evidence
+}
+
 func (m *Main) compare(ctx context.Context, files []string, f *compareFlags) error {
 	to := destination{format: f.format, out: f.out, inputs: files, quiet: f.quiet}
 	if f.format == githubFormat && f.out != "" {
@@ -166,6 +173,11 @@ func (m *Main) compare(ctx context.Context, files []string, f *compareFlags) err
 	sides, err := m.loadSides(ctx, files, f)
 	if err != nil {
 		return err
+	}
+	for _, s := range sides {
+		if err := m.declineInvented(s.name, s.evidence()); err != nil {
+			return err
+		}
 	}
 	c, err := m.compareSides(m.interruptible(ctx), sides, f, experiment.Options{Jobs: f.jobs, Cache: cache})
 	if err != nil {

@@ -230,7 +230,7 @@ func (c *branchCheck) judge(ctx context.Context, p checkout.Pair, runs *batch, i
 	}
 	s.Result, s.Outcome = r, r.Outcome()
 	switch {
-	case c.base == nil:
+	case c.base == nil, p.After.Scenario.Basis.Invented() != nil:
 		return s, nil
 	case p.Before == nil:
 		s.Obstacle = result.ScenarioNew
@@ -241,6 +241,10 @@ func (c *branchCheck) judge(ctx context.Context, p checkout.Pair, runs *batch, i
 	if p.Before.Err != nil {
 		s.Obstacle = result.BaseInvalid
 		c.warn("the base version of %s is invalid: %v", p.Before.File, p.Before.Err)
+		return s, nil
+	}
+	if p.Before.Scenario.Basis.Invented() != nil {
+		s.Obstacle = result.BaseInvented
 		return s, nil
 	}
 	if c.test != nil && reads(p.Before, c.base.Path(c.flags.recording)) && !reads(p.After, c.flags.recording) {

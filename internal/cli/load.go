@@ -18,6 +18,8 @@ import (
 	"hotslot/internal/scenario"
 	"hotslot/internal/scenario/schema"
 	"hotslot/internal/search/capacity"
+	"hotslot/internal/text"
+	"hotslot/reports"
 	"hotslot/result"
 )
 
@@ -66,6 +68,16 @@ func (m *Main) load(ctx context.Context, files []string, opts scenario.Options,
 		loaded = append(loaded, s)
 	}
 	return loaded, status
+}
+
+// declineInvented returns exitInconclusive, and says what to collect, if the evidence for file has an invented input.
+// No run of such a scenario has a verdict, so a search or a comparison has nothing to go by.
+func (m *Main) declineInvented(file string, e *result.Evidence) error {
+	if e.Invented() == nil {
+		return nil
+	}
+	m.warn("%s: %s", file, text.Clean(reports.DescribeInvented(e)))
+	return exitInconclusive
 }
 
 // printScenarioErrors prints the errors in a scenario in the usual file:line format. If there are

@@ -164,6 +164,9 @@ func (m *Main) review(ctx context.Context, file string, f *reviewFlags) error {
 	if status != exitPassed {
 		return status
 	}
+	if err := m.declineInvented(file, &loaded[0].Basis.Evidence); err != nil {
+		return err
+	}
 	if err := checkOneStrategy(loaded[0], asked.Strategies); err != nil {
 		return err
 	}

@@ -17,13 +17,16 @@ type Basis int
 
 // The bases, from weakest to strongest.
 const (
-	Unknown Basis = iota
+	Invented Basis = iota - 1 // unknown, and no verdict is possible without it
+	Unknown
 	Estimated
 	Measured
 )
 
 // String returns the name of b in a scenario's [Basis] table.
-func (b Basis) String() string { return [...]string{"unknown", "estimated", "measured"}[b] }
+func (b Basis) String() string {
+	return [...]string{"invented", "unknown", "estimated", "measured"}[b-Invented]
+}
 
 // An Assessment describes the evidence for one input of the scenario.
 type Assessment struct {
@@ -45,7 +48,7 @@ const (
 )
 
 // IsLoadGuessed reports whether the scenario's rate is a placeholder.
-func (d *Draft) IsLoadGuessed() bool { return d.load.Basis == Unknown }
+func (d *Draft) IsLoadGuessed() bool { return d.load.Basis == Invented }
 
 // Inputs returns the evidence for the main inputs of the scenario, followed by any other inputs that
 // are not measured.
@@ -92,7 +95,7 @@ func (d *Draft) assessTopology() Assessment {
 
 // assessLoad returns the evidence for the rate of d.Workloads.
 func (d *Draft) assessLoad() Assessment {
-	a := Assessment{Input: "load", Remedy: collectInfo}
+	a := Assessment{Input: "load", Basis: Invented, Remedy: collectInfo}
 	nodes := d.MeasuredNodes()
 	weakest := evidence.Interval
 	seconds := 0.0
@@ -124,7 +127,7 @@ func (d *Draft) assessLoad() Assessment {
 	default:
 		a.Basis, a.Detail = Measured, "from the nodes' counters over "+text.Span(seconds)
 	}
-	if a.Basis != Unknown {
+	if a.Basis != Invented {
 		d.qualifyLoad(&a)
 	}
 	return a.limitedBy(d.trafficGap())

@@ -71,7 +71,7 @@ func (d *Draft) basesOf(w *Workload) map[patch.Path]Basis {
 func (d *Draft) notesOn(w *Workload, bases map[patch.Path]Basis) map[patch.Path]string {
 	load := d.load.Detail
 	if d.IsLoadGuessed() {
-		load = "a placeholder"
+		load = `a placeholder; set the real rate, and remove the [[basis.inputs]] table named "load"`
 	}
 	notes := map[patch.Path]string{
 		"mix":         bases["mix"].String() + ": " + cmp.Or(formatCalls(w.Calls), "no calls"),

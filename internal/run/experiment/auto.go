@@ -58,6 +58,9 @@ const negligibleDifference = 0.05
 // comparison with the baseline is decided once its interval either excludes 1 or lies
 // within 5% of it.
 func (e *experiment) undecided() (open []string) {
+	if e.scenario.Basis.Invented() != nil {
+		return nil
+	}
 	paired := e.samplesFor(e.finishedSeeds())
 	for _, t := range slices.Concat(e.scenario.Assertions, e.scenario.SLO) {
 		measured := e.judge(t, paired)

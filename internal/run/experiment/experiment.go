@@ -433,6 +433,9 @@ func (e *experiment) judge(t threshold.Threshold, paired [][]*sample) result.Thr
 		measured.Verdict, measured.AtLeast = result.Inconclusive, true
 		measured.Reason = "only a lower bound: still in progress when the run ended"
 	}
+	if e.scenario.Basis.Invented() != nil {
+		measured.Verdict, measured.Reason = result.Inconclusive, "an input of the scenario is invented"
+	}
 	return measured
 }
 

@@ -21,7 +21,7 @@ func statedSLO(s *scenario.Scenario, strategy string) (all []result.Condition) {
 // judgeSLO evaluates the SLO of s, whose seeds have been combined. It is the only place that decides
 // whether a strategy is acceptable.
 func (e *experiment) judgeSLO(s *result.Strategy, paired [][]*sample) result.SLO {
-	slo := result.SLO{Verdict: result.Pass, Distance: 1}
+	slo := result.SLO{Verdict: result.Pass, Distance: 1, Invented: e.scenario.Basis.Invented()}
 	for _, t := range e.scenario.SLOOf(s.Name) {
 		judged := e.judge(t, paired)
 		if t.IsMoot(judged.Value) {
@@ -49,7 +49,8 @@ func (e *experiment) judgeSLO(s *result.Strategy, paired [][]*sample) result.SLO
 	switch {
 	case len(slo.With(result.Fail)) > 0:
 		slo.Verdict = result.Fail
-	case len(slo.With(result.Inconclusive)) > 0, len(slo.Unfinished) > 0, len(slo.UnfinishedJobs) > 0:
+	case len(slo.With(result.Inconclusive)) > 0, len(slo.Invented) > 0,
+		len(slo.Unfinished) > 0, len(slo.UnfinishedJobs) > 0:
 		slo.Verdict = result.Inconclusive
 	}
 	return slo

@@ -11,6 +11,7 @@ import (
 var obstacleSizes = map[result.Obstacle]size{
 	result.ScenarioDeleted: {words: "no longer checked"},
 	result.BaseInvalid:     {words: "not compared with the base"},
+	result.BaseInvented:    {words: "not compared with the base"},
 	result.TestIgnored:     {words: "the test is not compared"},
 }
 

@@ -52,7 +52,7 @@ var singleFiles = map[string]struct {
 		im.wantDiagnostics(rule.TopologyQueries)
 	}},
 	"commandstats-alone": {false, func(im *imported) {
-		im.wantBasis("load", importer.Unknown)
+		im.wantBasis("load", importer.Invented)
 		im.wantTime("hgetall", 900)
 		im.wantNear("share of HGETALL", im.share("hgetall"), 0.1)
 	}},
@@ -74,7 +74,7 @@ var singleFiles = map[string]struct {
 		im.wantText("!banner")
 	}},
 	"idle-node": {false, func(im *imported) {
-		im.wantBasis("load", importer.Unknown)
+		im.wantBasis("load", importer.Invented)
 		im.wantText("idle, with 7 client commands", "HEADROOM unknown", "!times this load", "!simulate capacity")
 	}},
 	"keys-blocks": {true, func(im *imported) {
@@ -118,7 +118,7 @@ var singleFiles = map[string]struct {
 		im.wantBasis("commands", importer.Estimated) // Whether they write is a guess.
 	}},
 	"monitor-few-lines": {false, func(im *imported) {
-		im.wantBasis("load", importer.Unknown)
+		im.wantBasis("load", importer.Invented)
 		im.wantDiagnostics(rule.HotKey)
 		im.wantDiagnostics(rule.HotSlot, "^unknown")
 		im.wantText("3 commands is too small")
