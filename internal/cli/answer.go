@@ -176,9 +176,9 @@ func (k answerKind[T]) save(m *Main, to destination, found *T) ([]string, error)
 		if !k.ownsDraft(to) {
 			return nil, nil
 		}
-		return k.write(to, to.draftDir(), found)
+		return k.write(m, to, to.draftDir(), found)
 	}
-	paths, err := k.write(to, outdir.Dir{Path: to.out, Inputs: to.inputs}, found)
+	paths, err := k.write(m, to, outdir.Dir{Path: to.out, Inputs: to.inputs}, found)
 	if err == nil && k.ownsDraft(to) {
 		err = to.draftDir().Clear()
 	}
@@ -186,14 +186,14 @@ func (k answerKind[T]) save(m *Main, to destination, found *T) ([]string, error)
 }
 
 // saveDraft writes an incomplete answer next to any earlier one. It returns the path of its page, or "" without --out.
-func (k answerKind[T]) saveDraft(to destination, found *T) (string, error) {
+func (k answerKind[T]) saveDraft(m *Main, to destination, found *T) (string, error) {
 	if to.out == "" {
 		return "", nil
 	}
 	if !k.ownsDraft(to) {
 		return "", fmt.Errorf("%s holds other results", to.draftDir())
 	}
-	_, err := k.write(to, to.draftDir(), found)
+	_, err := k.write(m, to, to.draftDir(), found)
 	return filepath.Join(to.draftDir().String(), k.name+".html"), err
 }
 
@@ -209,12 +209,12 @@ func (to destination) draftDir() outdir.Dir {
 }
 
 // write writes the files of an answer to dir.
-func (k answerKind[T]) write(to destination, dir outdir.Dir, found *T) ([]string, error) {
+func (k answerKind[T]) write(m *Main, to destination, dir outdir.Dir, found *T) ([]string, error) {
 	if k.saved != nil && k.saved(found).Text != "" {
 		to.out = dir.String()
 		k.saved(found).Command = to.confirmationCommand()
 	}
-	return writeOutputs(dir, k.outputs(found), k.charts(found))
+	return m.writeOutputs(dir, k.outputs(found), k.charts(found))
 }
 
 // hasCompleteAnswer reports whether dir holds an answer that is not known to be partial.
@@ -253,7 +253,7 @@ func (m *Main) saveResults(to destination, files []string, results []*result.Res
 			// The HTML report needs details that only run --out records.
 			outputs = slices.DeleteFunc(outputs, func(o output) bool { return o.name == htmlFile })
 		}
-		paths, err := writeOutputs(dir, outputs, plots.ForResult(r))
+		paths, err := m.writeOutputs(dir, outputs, plots.ForResult(r))
 		if err != nil {
 			return written, fmt.Errorf("--out: %w", err)
 		}

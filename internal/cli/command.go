@@ -14,6 +14,7 @@ import (
 	"hotslot/internal/text"
 	"hotslot/reports"
 	"hotslot/reports/page"
+	"hotslot/reports/plots"
 )
 
 // Main is the simulate command. Its fields hold the command's external
@@ -25,6 +26,8 @@ type Main struct {
 	Width            int                      // width of Stdout in columns, or 0 if it is not a terminal
 	StderrIsTerminal bool                     // whether Stderr is a terminal
 	Simulate         lab.Simulator
+	// RenderCharts draws the charts of an output directory, with the same contract as [plots.Render].
+	RenderCharts func([]*plots.Chart) ([]plots.File, error)
 	// CatchInterrupt returns a context that the first interrupt cancels, so that a partial
 	// result can be reported. If CatchInterrupt is nil, an interrupt kills the process.
 	CatchInterrupt func(context.Context) context.Context

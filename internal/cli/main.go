@@ -19,6 +19,7 @@ import (
 	"hotslot/internal/system/outdir"
 	"hotslot/internal/system/proclimit"
 	"hotslot/reports/page"
+	"hotslot/reports/plots"
 )
 
 // Execute runs the command with the arguments and standard streams of the
@@ -34,6 +35,7 @@ func Execute(engineSource fs.FS) int {
 		Width:            terminalWidth(os.Stdout),
 		StderrIsTerminal: term.IsTerminal(int(os.Stderr.Fd())),
 		Simulate:         experiment.Run,
+		RenderCharts:     plots.Render,
 		CatchInterrupt:   handleSignals().catchInterrupt,
 		IgnoreBrokenPipe: ignoreBrokenPipe,
 		EngineIsPrebuilt: func() bool { return enginebuild.IsPrebuilt(engineSource) },

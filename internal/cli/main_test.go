@@ -57,10 +57,10 @@ type outcome struct {
 	out, err string
 }
 
-// newMain returns a Main that runs real simulations, with an empty environment and
-// no terminal.
+// newMain returns a Main that runs real simulations, with an empty environment and no terminal. It draws no
+// pixels, which would take most of the time of a small run.
 func newMain() *Main {
-	return &Main{Env: func(string) string { return "" }, Simulate: experiment.Run}
+	return &Main{Env: func(string) string { return "" }, Simulate: experiment.Run, RenderCharts: renderWithoutPixels}
 }
 
 // call runs m with args and captures its output.
@@ -114,13 +114,12 @@ func TestMain(m *testing.M) {
 	})
 }
 
-// A suite runs the tests with less frequent garbage collection and without drawing PNG files. Neither applies
-// when the test binary runs as the simulate command.
+// A suite runs the tests with less frequent garbage collection. That does not apply when the test binary runs
+// as the simulate command.
 type suite struct{ *testing.M }
 
 func (s suite) Run() int {
 	debug.SetGCPercent(400) // Each simulation leaves megabytes of garbage on a small heap.
-	renderCharts = renderWithoutPixels
 	return s.M.Run()
 }
 

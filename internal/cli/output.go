@@ -87,22 +87,19 @@ func checkSameCommand(dir outdir.Dir, outputs []output) error {
 
 // writeOutputs renders outputs and charts and writes them to dir in place of the
 // previous ones. It returns their paths.
-func writeOutputs(dir outdir.Dir, outputs []output, charts []*plots.Chart) ([]string, error) {
+func (m *Main) writeOutputs(dir outdir.Dir, outputs []output, charts []*plots.Chart) ([]string, error) {
 	if err := checkSameCommand(dir, outputs); err != nil {
 		return nil, err
 	}
-	files, err := renderOutputs(outputs, charts)
+	files, err := m.renderOutputs(outputs, charts)
 	if err != nil {
 		return nil, err
 	}
 	return dir.Write(files)
 }
 
-// renderCharts is a variable so that tests can skip the PNG files, which take most of the time of a small run.
-var renderCharts = plots.Render
-
 // renderOutputs returns the files of the outputs, followed by those of the charts.
-func renderOutputs(outputs []output, charts []*plots.Chart) (files []outdir.File, err error) {
+func (m *Main) renderOutputs(outputs []output, charts []*plots.Chart) (files []outdir.File, err error) {
 	for _, o := range outputs {
 		var b bytes.Buffer
 		if err := o.render(&b); err != nil {
@@ -110,7 +107,7 @@ func renderOutputs(outputs []output, charts []*plots.Chart) (files []outdir.File
 		}
 		files = append(files, outdir.File{Name: o.name, Data: b.Bytes()})
 	}
-	images, err := renderCharts(charts)
+	images, err := m.RenderCharts(charts)
 	for _, image := range images {
 		files = append(files, outdir.File{Name: image.Name, Data: image.Data})
 	}
@@ -286,7 +283,7 @@ func (b *batch) saveResult(i int, r *result.Result) error {
 		b.warnIfOutdated(i)
 		return nil
 	}
-	files, err := renderOutputs(runOutputs(r, b.engine()), plots.ForResult(r))
+	files, err := b.renderOutputs(runOutputs(r, b.engine()), plots.ForResult(r))
 	if err != nil {
 		return err
 	}

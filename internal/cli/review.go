@@ -144,7 +144,7 @@ func (m *Main) observe(f *reviewFlags, to destination, progress *log.Logger, sta
 	f.OnAdvance = logLongRuns(progress)
 	f.OnDraft = func(r *result.Review) {
 		progress.Print(reviewdoc.Confirmed(r))
-		if page, err := reviewAnswer.saveDraft(to, r); err != nil {
+		if page, err := reviewAnswer.saveDraft(m, to, r); err != nil {
 			m.warn("cannot write the draft: %v", err)
 		} else if page != "" {
 			progress.Print("wrote a draft: ", text.Key(page))

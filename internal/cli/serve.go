@@ -209,7 +209,7 @@ func (m *Main) replay(ctx context.Context, log *os.File, f *sessionFlags, printR
 	var paths []string
 	var err error
 	if f.out != "" {
-		paths, err = writeOutputs(outdir.Dir{Path: f.out, Inputs: []string{log.Name()}}, runOutputs(r, nil),
+		paths, err = m.writeOutputs(outdir.Dir{Path: f.out, Inputs: []string{log.Name()}}, runOutputs(r, nil),
 			plots.ForResult(r))
 	}
 	if printReport {

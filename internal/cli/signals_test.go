@@ -178,7 +178,9 @@ func testPartialAnswer[T any](t *testing.T, kind answerKind[T], savedPartial str
 	if _, err := dir.Write([]outdir.File{{Name: kind.jsonFile, Data: []byte("{}")}}); err != nil {
 		t.Fatal(err)
 	}
-	paths, err := kind.save(&Main{Stderr: io.Discard}, destination{out: dir.Path}, partial)
+	m := newMain()
+	m.Stderr = io.Discard
+	paths, err := kind.save(m, destination{out: dir.Path}, partial)
 	paths = slices.DeleteFunc(paths, func(path string) bool {
 		return kind.hasDrafts && filepath.Dir(path) == filepath.Join(dir.Path, "draft")
 	})
