@@ -8,7 +8,6 @@ import (
 	"hotslot/internal/metric"
 	"hotslot/internal/run/experiment"
 	"hotslot/internal/run/lab"
-	"hotslot/internal/run/ranking"
 	"hotslot/internal/scenario"
 	"hotslot/result"
 	"hotslot/sim/fault"
@@ -81,10 +80,10 @@ func (f formula) simulate(ctx context.Context, s *scenario.Scenario, _ experimen
 		t.Verdict = result.Pass
 		if t.IsExceededBy(value) {
 			t.Verdict, st.SLO.Verdict = result.Fail, result.Fail
+			st.SLO.Distance *= value / float64(limit.Low)
 			missed = append(missed, t.Expr)
 		}
 		st.SLO.Thresholds = append(st.SLO.Thresholds, t)
-		st.SLO.Distance *= ranking.Excess(&st, &t)
 	}
 	if missed != nil && o.finding != "" {
 		st.Diagnostics = []result.Diagnostic{{Rule: o.finding, Severity: result.Degraded, SLOs: missed}}

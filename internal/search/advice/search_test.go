@@ -151,6 +151,14 @@ func TestRefutedOptionIsMarkedAsAMiss(t *testing.T) {
 
 // No finding names a setting, so only the screen can find the one that matters.
 func TestScreen(t *testing.T) {
+	fastWithTimeout := func(errorRate float64) formula {
+		return func(r run) outcome {
+			if r.Client.Timeout > 0 {
+				return outcome{p99: ms, errorRate: errorRate}
+			}
+			return fastIf(false, "")
+		}
+	}
 	for name, test := range map[string]struct {
 		text    string
 		formula formula
@@ -163,12 +171,10 @@ func TestScreen(t *testing.T) {
 		"luck": {"", func(r run) outcome { return fastIf(r.Node.Maxclients > 20_000 && !r.isFresh, "") }, `
 			Lacks: tried .*
 			Lacks: cause .*`},
-		"failing instead of waiting": {"", func(r run) outcome {
-			if r.Client.Timeout > 0 {
-				return outcome{p99: ms, errorRate: 0.002}
-			}
-			return fastIf(false, "")
-		}, `
+		"a timeout that fails nothing": {"", fastWithTimeout(0), `
+			Has: tried shorter-timeout pass
+			Has: cause setting client.timeout`},
+		"failing instead of waiting": {"", fastWithTimeout(0.002), `
 			Lacks: tried .*
 			Lacks: cause .*`},
 		"two of three stated settings": {

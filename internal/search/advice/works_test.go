@@ -36,16 +36,16 @@ func (c adviceCase) checkWithoutSearch(t *testing.T, read reader) {
 		t.Fatal(err)
 	}
 	original := a.original.Result
-	if original.SLO.IsMet() {
-		t.Errorf("the SLO is met without a change: %s", describeRun(original))
+	helps := func(s *result.Strategy) bool {
+		return s.SLO.IsMet() || waitsOutFault(s) || c.partial && comesCloser(s, original)
+	}
+	if helps(original) {
+		t.Errorf("the case passes without a change: %s", describeRun(original))
 	}
 	for _, p := range a.original.proposals(true) {
 		if !p.isRuledOut() && !a.declare(a.search.combine(nil, p)) {
 			t.Errorf("invalid mitigations: %q", a.invalid)
 		}
-	}
-	helps := func(s *result.Strategy) bool {
-		return s.SLO.IsMet() || waitsOutFault(s) || c.partial && comesCloser(s, original)
 	}
 	doesAllWork := false
 	for option := range strings.FieldsSeq(c.works) {
