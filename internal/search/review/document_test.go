@@ -169,12 +169,12 @@ func TestCurvesIncludeThePeak(t *testing.T) {
 }
 
 func TestReviewIsTheSameOnAnyCores(t *testing.T) {
-	// Lettuce needs a fix, which takes many runs to find.
+	// Lettuce needs a fix, which takes many runs to find. Without settings, the two reviews share their runs.
 	set := tier.Pick(t, nil, []string{"client.library=lettuce", "duration=1s", "workload.app.count=500"})
 	var encoded [2]bytes.Buffer
 	for i, jobs := range []int{4, 1} {
 		o := Options{Load: tier.Pick[float64](t, 1, 4)}
-		o.Jobs, o.Simulate = jobs, smallRuns.simulate
+		o.Jobs = jobs
 		r, _, _ := reviewed(t, allExtras, small, o, set...)
 		if err := result.Encode(&encoded[i], r); err != nil {
 			t.Fatal(err)
