@@ -339,7 +339,7 @@ func TestLimits(t *testing.T) {
 			contains(t, "--max-memory", got.err, "one run needs about", "(--max-memory)")
 		}
 	})
-	for _, args := range [][]string{{"capacity", file}, {"advise", file}, {"compare", file, file}} {
+	for _, args := range [][]string{{"capacity", file}, {"advise", file}, {"review", file}, {"compare", file, file}} {
 		got = call(append(args, "--max-time", "1ns")...)
 		if contains(t, args[0], got.err, "(--max-time)"); got.status != int(exitInterrupted) {
 			t.Errorf("%s: exit status %d", args[0], got.status)

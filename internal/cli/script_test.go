@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"context"
 	"encoding/json"
 	"fmt"
 	"os"
@@ -16,15 +17,17 @@ import (
 )
 
 // TestScripts runs the scripts in testdata/script. Each starts in a directory that holds only tiny.toml and the
-// script's own files. Besides the commands of package testscript, they can use status and json.
+// script's own files. Besides the commands of package testscript, they can use status, interrupt and json.
 func TestScripts(t *testing.T) {
 	tier.Files(t, "testdata/script", "*.txtar", func(t *testing.T, file string) {
 		testscript.Run(t, testscript.Params{
 			Files:       []string{file},
 			WorkdirRoot: t.TempDir(),
-			Cmds:        map[string]func(*testscript.TestScript, bool, []string){"status": statusCmd, "json": jsonCmd},
+			Cmds: map[string]func(*testscript.TestScript, bool, []string){
+				"status": statusCmd, "interrupt": interruptCmd, "json": jsonCmd,
+			},
 			Setup: func(env *testscript.Env) error {
-				t.Chdir(env.WorkDir) // for statusCmd
+				t.Chdir(env.WorkDir) // for the commands that start no process
 				return os.WriteFile(filepath.Join(env.WorkDir, "tiny.toml"), []byte(tiny), 0o644)
 			},
 		})
@@ -45,6 +48,25 @@ func statusCmd(ts *testscript.TestScript, negated bool, args []string) {
 	}
 	if got.status == int(exitUsage) && got.out != "" {
 		ts.Fatalf("a usage error wrote to standard output")
+	}
+}
+
+// interruptCmd implements "interrupt simulate args...", which interrupts the command as soon as it listens for that.
+func interruptCmd(ts *testscript.TestScript, negated bool, args []string) {
+	if negated || len(args) < 1 || args[0] != "simulate" {
+		ts.Fatalf("usage: interrupt simulate args...")
+	}
+	m := newMain()
+	m.CatchInterrupt = func(ctx context.Context) context.Context {
+		ctx, cancel := context.WithCancel(ctx)
+		cancel()
+		return ctx
+	}
+	got := m.call(context.Background(), args[1:]...)
+	fmt.Fprint(ts.Stdout(), got.out)
+	fmt.Fprint(ts.Stderr(), got.err)
+	if got.status != int(exitInterrupted) {
+		ts.Fatalf("exit status %d, want %d", got.status, exitInterrupted)
 	}
 }
 
