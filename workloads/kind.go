@@ -89,7 +89,7 @@ const (
 	patternSettings    = "keys count tags slots shards spread"
 	rateSettings       = "rate arrivals steps ramp on_off"
 	workerSettings     = "workers think_time pipeline"
-	commandSettings    = "ttl counts max_length script script_time script_absent_key"
+	commandSettings    = "ttl counts with_scores max_length script script_time script_absent_key"
 	blockingSettings   = "block_timeout consumer_group"
 	splitSettings      = "split chunk_size chunk_first"
 	copySettings       = "copies copied_keys"

@@ -124,6 +124,7 @@ func (r *replay) advance() bool {
 func (r *replay) Op(n uint64, op *wire.Op) {
 	r.initOp(op, n, r.Command.Command, len(r.Player.Keys))
 	op.ValueBytes, op.Count, op.TTL = r.ValueBytes, r.Count, r.TTL
+	op.WithScores = r.WithScores
 	if op.Command.ReadsAll() {
 		op.ValueBytes = max(r.ValueBytes, r.collectionBytes)
 	} else if op.Command.ReturnsValues() && op.Command.ValueType() != "hash" {

@@ -44,6 +44,7 @@ func (o *sourceBase) initOp(op *wire.Op, n uint64, command wire.Command, keys in
 	op.Slot = 0
 	op.Pages = 0
 	op.ValueBytes, op.Count, op.TTL = o.valueBytes, 0, 0
+	op.WithScores = o.spec.WithScores
 	if command.Complexity() == wire.Constant {
 		return
 	}

@@ -68,6 +68,7 @@ type Spec struct {
 	Order            string           `toml:"order" default-batch:"random" choices:"random, given, shuffled" about:"how a batch picks its keys: by popularity (random), consecutively (given), or consecutively and then shuffled (shuffled)"`
 
 	Counts          map[string]int `toml:"counts" about:"number of elements that a command reads, adds, removes, or keeps when it trims, such as { zrevrange = 10 }"`
+	WithScores      bool           `toml:"with_scores" also:"withscores, scores" about:"ranges of a sorted set, such as ZREVRANGE, also return the scores (WITHSCORES), which takes several times as long"`
 	Pages           map[string]int `toml:"pages" about:"number of times that an operation sends a command, one after another, such as { hscan = 30 }; its latency covers all of them"`
 	MaxLength       int            `toml:"max_length" range:"0 to 1000000000" also:"maxlen" about:"number of entries to which XADD trims its stream (MAXLEN); 0 means no limit"`
 	Script          []string       `toml:"script" also:"transaction, lua" about:"commands that EVAL, FCALL or EXEC runs for each key, such as [\"zadd\", \"zrange 10\"]; also \"del other\" (another key) and \"incr once\""`

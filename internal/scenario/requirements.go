@@ -262,6 +262,8 @@ var otherRequirements = []requirement{
 		func(u *usage) bool { return u.workload.hasConsumers() || u.workload.maySend(wire.Command.Writes) }},
 	{"workload.NAME.", "flush_*", "without a command that can be added up, such as incr, hincrby or pfadd",
 		func(u *usage) bool { return u.workload.MayAccumulate() }},
+	{"workload.NAME.", "with_scores", "without a range of a sorted set, such as zrange or zrevrange",
+		func(u *usage) bool { return slices.ContainsFunc(u.workload.Executed(), wire.Command.MayReturnScores) }},
 	{"workload.NAME.", "hold_time retry_delay", `without purpose = "lock" and workers`,
 		func(u *usage) bool { return u.workload.Polls() }},
 	{"workload.NAME.", "spread independent_shards", "without shards = 2 or more",

@@ -55,6 +55,6 @@ func (c *Client) Serve(now sim.Time, ref sim.Ref, process int) {
 		Op: wire.Op{ID: wire.OpID(m.DrawIndex() >> 2), Command: m.Command, Kind: m.Command.Kind(),
 			Keys: m.Keys, Key: m.Key, Slot: m.Slot, ValueBytes: uint32(m.Size), Count: m.Arg, TTL: m.TTL},
 		process: uint16(process), relayedRequest: ref,
-		flags: m.Flags & (wire.FlagLock | wire.FlagRefill | wire.FlagCached),
+		flags: m.Flags & (wire.FlagLock | wire.FlagRefill | wire.FlagCached | wire.FlagWithScores),
 	}})
 }

@@ -136,6 +136,9 @@ func (c *Client) encode(k call, index uint16, ref sim.Ref, m *wire.Message) {
 	m.Keys = p.endKey - p.firstKey
 	m.KeyLenDelta = gen.KeyLenDelta
 	m.Process, m.Handle, m.Part, m.Hops, m.Next = op.process, k.id, index, p.hops, ref
+	if op.WithScores {
+		m.Flags |= wire.FlagWithScores
+	}
 	if p.crossSlot {
 		m.Flags |= wire.FlagCrossSlot
 	}

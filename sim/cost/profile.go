@@ -170,7 +170,8 @@ func round100k() Model {
 	c.Evict, c.EvictSample, c.Expire, c.Rehash = 0, 0, 0, 0
 	for i := range c.Commands {
 		measured := wire.Command(i).Cost()
-		c.Commands[i] = wire.Cost{Base: 10 * time.Microsecond, Element: measured.Element, Level: measured.Level}
+		c.Commands[i] = wire.Cost{Base: 10 * time.Microsecond, Element: measured.Element, Level: measured.Level,
+			Score: measured.Score}
 		if command := wire.Command(i); command.IsMultiKey() || command == wire.MIGRATE {
 			c.Commands[i].Key = time.Microsecond
 		}

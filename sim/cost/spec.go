@@ -206,7 +206,7 @@ func (s Spec) resolveCommands(c *Model) error {
 			c.Commands[command] = wire.Cost{}
 		}
 		if command.Complexity() != wire.Linear { // The override already includes the per-element cost.
-			c.Commands[command].Element, c.Commands[command].Level = 0, 0
+			c.Commands[command].Element, c.Commands[command].Level, c.Commands[command].Score = 0, 0, 0
 		}
 		c.Commands[command].Base, c.BaseDistribution[command] = d.Mean(), s.quantiles(d)
 	}

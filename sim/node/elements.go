@@ -88,8 +88,19 @@ func (db *database) countedCost(m *wire.Message, value keyspace.Collection, isCo
 			mean += time.Duration(n-1) * search
 		}
 	}
+	if m.ReturnsScores() {
+		mean += time.Duration(n) * db.scoreCost(c)
+	}
 	m.SetReplyElements(n, m.Size)
 	return mean
+}
+
+// scoreCost returns the time to format one score. Redis 8.8 and Valkey 9.1 took 20% to 60% as long as Redis 7.0.15.
+func (db *database) scoreCost(c *wire.Cost) time.Duration {
+	if db.proc.env.Behavior.FormatsScoresFast {
+		return c.Score * 40 / 100
+	}
+	return c.Score
 }
 
 // keyspaceCost returns the cost of KEYS or SCAN on a node that serves the given shard, and

@@ -331,6 +331,7 @@ type Behavior struct {
 	Backlog           int64 // default repl-backlog-size, in bytes
 	ExpiresPaused     bool  // keys expire while clients are paused, which can break a manual failover
 	CompactTables     bool  // hashes, sets and sorted sets use hashtable.c instead of dict.c
+	FormatsScoresFast bool  // scores are formatted by fpconv_dtoa instead of snprintf (redis#10587)
 	StreamRead        int64 // maximum bytes of replication stream that a replica reads per cycle
 	Memory            MemoryOverhead
 	SlotStats         bool // CLUSTER SLOT-STATS is available

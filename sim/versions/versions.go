@@ -81,7 +81,7 @@ var table = []version{
 	}},
 	{"redis-7.2", "7.2.6", "shard IDs in pings; CLUSTER FORGET propagates", func(r *Behavior) {
 		r.LimitsLinkWrites, r.ReprocessesBlockedCommands = true, true
-		r.ReplicatesDroppedKeys = true
+		r.ReplicatesDroppedKeys, r.FormatsScoresFast = true, true
 		r.Memory.Set = 29 // set entries have no value field (redis#11595); measured on 7.2.11 and 7.4.7
 		r.PropagatesForget, r.SolePrimaryEscalatesPFAIL, r.ExtensionBytes = true, true, shardIDBytes
 	}},

@@ -221,6 +221,8 @@ type Cost struct {
 	// Element is the cost of each element that the command visits, and Level is the cost of
 	// each level by which a skip list is deeper than one of 1,000 members. See [Complexity].
 	Element, Level time.Duration
+	// Score is the further cost of each element with the WITHSCORES option, or 0 if that is not modeled.
+	Score time.Duration
 }
 
 // ReferenceGET is the unit of the measurements in testdata/costs.csv. It is chosen so that those of GET, SET, HGET,
@@ -335,6 +337,9 @@ func (c Command) Blocks() bool { return c.is(blocks) }
 // ReadsOnePart reports whether c needs only one part of a key that is split into several, as HGET does. It is false
 // for ZREVRANGE, because any part may hold the top members.
 func (c Command) ReadsOnePart() bool { return c.is(partial) }
+
+// MayReturnScores reports whether c is modeled with and without the WITHSCORES option.
+func (c Command) MayReturnScores() bool { return c.Cost().Score > 0 }
 
 // IsSplittable reports whether a client library can divide the keys of c among several commands, as for MGET.
 func (c Command) IsSplittable() bool { return c.is(splits) }

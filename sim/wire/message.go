@@ -165,4 +165,7 @@ const (
 	FlagReplicaLink // a connection event for a replication link rather than a bus link
 	FlagGetAck      // this part of the replication stream ends with REPLCONF GETACK
 	FlagLastPart    // the final part of a snapshot
+
+	// FlagWithScores is the WITHSCORES option of a request. No command has both it and REPLACE.
+	FlagWithScores = FlagReplace
 )

@@ -74,6 +74,8 @@ type Op struct {
 	// default. For a command that trims, including XADD, it is the length to keep. For a
 	// script or transaction, it is the number of its [Script], or 0 if there is none.
 	Count uint32
+	// WithScores adds the WITHSCORES option to the command, or to those of its script, where they have it.
+	WithScores bool
 	// TTL is the time to live that the command sets on its keys, or 0 for none. For a blocking
 	// command, it is the timeout; see [Message.MayBlock].
 	TTL time.Duration

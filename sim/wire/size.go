@@ -10,6 +10,7 @@ const (
 	askingBytes      = 16 // the ASKING command
 	valueHeaderBytes = 7  // the RESP framing of a value
 	statusBytes      = 5  // +OK\r\n
+	scoreBytes       = 16 // a score of 10 digits, with its framing
 	errorBytes       = 40 // an error reply, such as a MOVED redirect
 	controlBytes     = 60 // a line of the replication protocol, or an empty TCP segment
 )
@@ -70,7 +71,15 @@ func (m *Message) SetReplyElements(n uint32, bytes int64) {
 	if s.listing {
 		bytes = 0
 	}
+	if m.ReturnsScores() {
+		bytes += int64(n) * scoreBytes
+	}
 	m.Size = max(0, bytes+int64(n)*s.elementBytes-valueHeaderBytes)
+}
+
+// ReturnsScores reports whether the reply to m has a score for each element.
+func (m *Message) ReturnsScores() bool {
+	return m.Flags&FlagWithScores != 0 && m.Command.MayReturnScores()
 }
 
 // Bytes returns the size of m on the wire.

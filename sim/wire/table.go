@@ -12,6 +12,10 @@ var (
 	scriptCost   = Cost{Base: 4740, Key: 675, Byte: 790}
 )
 
+// scoreCost is the time that Redis 7.0.15 takes to format a score. In two measurements of ZREVRANGE 0 99, a score
+// added 0.18 to 0.47 pipelined GETs. Small sets, which store their scores as text, took up to twice as long.
+const scoreCost = 300
+
 // namedCommands describes the commands that have a constant, because the simulator
 // refers to them.
 //
@@ -426,13 +430,15 @@ var otherCommands = [...]commandInfo{
 		Cost{Base: 1400, Byte: 240, Element: 490, Level: 55}},
 	{"ZRANDMEMBER", example("KEY N"), since("6.2"), reads | partial, "zset", PerElement,
 		syntax(KeysFirst, ValueStored, CountAfterKey, 1), returns(8, 7),
-		Cost{Base: 1100, Byte: 240, Element: 400, Level: 110}},
+		Cost{Base: 1100, Byte: 240, Element: 400, Level: 110, Score: scoreCost}},
 	{"ZRANGE", example("KEY 0 LAST"), always, reads, "zset", Ranged,
-		syntax(KeysFirst, ValueStored, CountRange, 2), returns(15, 7), Cost{Base: 610, Byte: 60, Element: 57}},
+		syntax(KeysFirst, ValueStored, CountRange, 2), returns(15, 7),
+		Cost{Base: 610, Byte: 60, Element: 57, Score: scoreCost}},
 	{"ZRANGEBYLEX", example("KEY - + LIMIT 0 N"), always, reads, "zset", Ranged,
 		syntax(KeysFirst, ValueStored, CountOption, 5), returns(40, 7), Cost{Base: 1300, Byte: 60, Element: 74}},
 	{"ZRANGEBYSCORE", example("KEY 0 +inf LIMIT 0 N"), always, reads, "zset", Ranged,
-		syntax(KeysFirst, ValueStored, CountOption, 5), returns(43, 7), Cost{Base: 1300, Byte: 60, Element: 59}},
+		syntax(KeysFirst, ValueStored, CountOption, 5), returns(43, 7),
+		Cost{Base: 1300, Byte: 60, Element: 59, Score: scoreCost}},
 	{"ZRANGESTORE", example("NEW KEY 0 LAST"), since("6.2"), writes | multiKey, "zset", Ranged,
 		syntax(KeysFirstTwo, ValueNone, CountRange, 2), status(15),
 		Cost{Base: 1400, Key: 420, Element: 840, Level: 22}},
@@ -447,11 +453,13 @@ var otherCommands = [...]commandInfo{
 	{"ZREMRANGEBYSCORE", example("KEY 0 UPTO").inWorkloads("KEY SCORE SCORE"), always, updates | removes, "zset",
 		PerElement, syntax(KeysFirst, ValueNone, CountNone, 2), status(24), Cost{Base: 970, Element: 160, Level: 31}},
 	{"ZREVRANGE", example("KEY 0 LAST"), always, reads, "zset", Ranged,
-		syntax(KeysFirst, ValueStored, CountRange, 2), returns(15, 7), Cost{Base: 590, Byte: 60, Element: 78}},
+		syntax(KeysFirst, ValueStored, CountRange, 2), returns(15, 7),
+		Cost{Base: 590, Byte: 60, Element: 78, Score: scoreCost}},
 	{"ZREVRANGEBYLEX", example("KEY + - LIMIT 0 N"), always, reads, "zset", Ranged,
 		syntax(KeysFirst, ValueStored, CountOption, 5), returns(40, 7), Cost{Base: 1300, Byte: 60, Element: 46}},
 	{"ZREVRANGEBYSCORE", example("KEY +inf 0 LIMIT 0 N"), always, reads, "zset", Ranged,
-		syntax(KeysFirst, ValueStored, CountOption, 5), returns(43, 7), Cost{Base: 1300, Byte: 60, Element: 55}},
+		syntax(KeysFirst, ValueStored, CountOption, 5), returns(43, 7),
+		Cost{Base: 1300, Byte: 60, Element: 55, Score: scoreCost}},
 	{"ZREVRANK", example("KEY M"), always, reads, "zset", Logarithmic,
 		syntax(KeysFirst, ValueNone, CountNone, 1), status(17), Cost{Base: 1100, Level: 120}},
 	{"ZSCAN", example("KEY 0 COUNT N"), always, reads | partial | cursor, "zset", Ranged,

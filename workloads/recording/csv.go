@@ -193,8 +193,8 @@ func (p *csv) parseRoundTrips(e *entry) error {
 
 // parseContext sets e.connection and e.facts from their columns.
 func (p *csv) parseContext(e *entry) (err error) {
-	if !e.wantsAll {
-		return nil
+	if e.facts, err = parseFacts(p.fields[factsColumn]); err != nil || !e.wantsAll {
+		return err
 	}
 	text := cmp.Or(string(p.fields[connectionColumn]), "0")
 	n, err := strconv.ParseUint(text, 10, 31)
@@ -202,8 +202,7 @@ func (p *csv) parseContext(e *entry) (err error) {
 		return fmt.Errorf("invalid connection %q; number the connections from 1", text)
 	}
 	e.connection = int(n)
-	e.facts, err = parseFacts(p.fields[factsColumn])
-	return err
+	return nil
 }
 
 // split stores the known columns of line in p.fields.

@@ -21,10 +21,11 @@ const (
 	SameSlot                        // the BY or GET option of SORT reaches keys only in the slot of its own key
 	Existed                         // the keys that the call reads are left from before the recording
 	ClockInKey                      // the name of a key contains the Unix time of the call, in seconds or finer
+	WithScores                      // the call has the WITHSCORES option
 )
 
 // factNames holds the words of the facts column, by bit.
-var factNames = []string{"other-database", "other-slots", "same-slot", "existed", "clock-in-key"}
+var factNames = []string{"other-database", "other-slots", "same-slot", "existed", "clock-in-key", "with-scores"}
 
 // Has reports whether f includes any of the given facts.
 func (f Facts) Has(facts Facts) bool { return f&facts != 0 }

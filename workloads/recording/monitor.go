@@ -75,6 +75,7 @@ func (p *monitor) parse(line []byte, e *entry) error {
 func (p *monitor) parseArgs(e *entry) error {
 	name, args := p.args[0], p.args[1:]
 	c := p.lookup(name)
+	e.facts = 0
 	if e.wantsAll {
 		e.facts = argumentFacts(string(name), args)
 	}
@@ -109,6 +110,9 @@ func (p *monitor) parseArgs(e *entry) error {
 	}
 	if e.wantsAll && slices.ContainsFunc(e.keys, func(key []byte) bool { return hasClock(string(key), e.at) }) {
 		e.facts |= ClockInKey
+	}
+	if c.As.MayReturnScores() && optionIndex(args[end:], "withscores") >= 0 {
+		e.facts |= WithScores
 	}
 	p.addToTransaction(e)
 	e.count = commandCount(c.Syntax, args, args[end:])

@@ -21,6 +21,7 @@ type Line struct {
 	ValueBytes int           // mean size in bytes of the values written or published; 0 if none or unknown
 	Count      uint32        // elements that the command asks for; see [wire.Op.Count]
 	TTL        time.Duration // TTL that the command sets, or 0
+	Facts      Facts         // only WithScores is certain to be set
 	Script     bool          // called from a script; such a command may have no keys
 }
 
@@ -55,7 +56,7 @@ func (p *Parser) Parse(line []byte) (l Line, ok bool, err error) {
 	if err != nil || e.command == nil {
 		return l, false, err
 	}
-	l = Line{At: e.at, Name: e.command.name, Keys: e.keys, Count: e.count, TTL: e.ttl}
+	l = Line{At: e.at, Name: e.command.name, Keys: e.keys, Count: e.count, TTL: e.ttl, Facts: e.facts}
 	if isMonitor {
 		l.Client = m.client
 	}

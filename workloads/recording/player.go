@@ -26,6 +26,7 @@ type Command struct {
 	Keys       []int         // key indexes; valid until the next call to Next
 	ValueBytes uint32        // mean value size per key, in bytes
 	Count      uint32        // see wire.Op.Count
+	WithScores bool          // see wire.Op.WithScores
 	TTL        time.Duration // TTL that the command sets, or 0
 }
 
@@ -60,6 +61,7 @@ func (p *Player) Next() bool {
 	}
 	p.ValueBytes = p.valueSize(e)
 	p.Count = e.count
+	p.WithScores = e.facts.Has(WithScores)
 	p.TTL = e.ttl
 	return true
 }

@@ -32,15 +32,16 @@ type Recording struct {
 
 // A Call is one command. A script is one call, together with the commands that it runs.
 type Call struct {
-	Name      string        // lowercase
-	Keys      []string      // real names, which must not be written to any file
-	At        time.Duration // timestamp
-	Rate      float64       // ops/s that the call stands for; inside a script, calls per run of the script
-	Bytes     float64       // size of each value or element; 0 if unknown
-	Count     uint32        // elements that it reads, adds or keeps; see [wire.Op.Count]
-	TTL       time.Duration // 0 unless it sets one
-	Pipelined bool          // whether it followed another call too closely for a reply to arrive in between
-	Script    []Call        // commands that it ran
+	Name      string          // lowercase
+	Keys      []string        // real names, which must not be written to any file
+	At        time.Duration   // timestamp
+	Rate      float64         // ops/s that the call stands for; inside a script, calls per run of the script
+	Bytes     float64         // size of each value or element; 0 if unknown
+	Count     uint32          // elements that it reads, adds or keeps; see [wire.Op.Count]
+	TTL       time.Duration   // 0 unless it sets one
+	Facts     recording.Facts // such as the WITHSCORES option
+	Pipelined bool            // whether it followed another call too closely for a reply to arrive in between
+	Script    []Call          // commands that it ran
 }
 
 // Slot returns the hash slot of the first key of c.
@@ -105,7 +106,7 @@ func (r *reader) parseRecordedLine(line []byte) error {
 // add appends a command to the recording, or to the script that called it.
 func (t *Recording) add(l recording.Line) {
 	const pipelineGap = 20 * time.Microsecond
-	c := Call{Name: commandName(l.Name), At: l.At, Rate: 1, Bytes: float64(l.ValueBytes), Count: l.Count}
+	c := Call{Name: commandName(l.Name), At: l.At, Rate: 1, Bytes: float64(l.ValueBytes), Count: l.Count, Facts: l.Facts}
 	if command, isBuiltIn := wire.ParseCommand(c.Name); isBuiltIn {
 		c.Bytes /= float64((&recording.Call{Command: command, Count: c.Count}).Values())
 	}

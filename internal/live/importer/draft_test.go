@@ -534,6 +534,15 @@ func TestKeysOfQueue(t *testing.T) {
 		`(keys = "\{key\d+\}:%d".*){2}`, "!popularity")
 }
 
+func TestScoresAreKept(t *testing.T) {
+	for option, want := range map[string]bool{"": false, ` "WithScores"`: true} {
+		monitor := dumps.MonitorOutput("1", slices.Repeat([]string{`"ZREVRANGE" "a" "0" "49"` + option}, 1000)...)
+		if got := strings.Contains(validScenario(t, monitor), "with_scores"); got != want {
+			t.Errorf("with the option %q, with_scores is %v", option, got)
+		}
+	}
+}
+
 // A range that asks for few elements does not read the whole collection, however long it takes.
 func TestSlowShortRange(t *testing.T) {
 	node := dumps.Activity{CPU: 0.3, Commands: map[string]dumps.Rate{"zrevrange": {1000, 200}}}

@@ -124,7 +124,7 @@ func asRecorded(c *evidence.Call) recording.Call {
 	if !isBuiltIn {
 		command = wire.Custom(wire.ReadOp, 0)
 	}
-	r := recording.Call{Name: c.Name, Command: command, Keys: c.Keys, Count: c.Count, TTL: c.TTL}
+	r := recording.Call{Name: c.Name, Command: command, Keys: c.Keys, Count: c.Count, TTL: c.TTL, Facts: c.Facts}
 	r.ValueBytes = int(c.Bytes) * r.Values()
 	return r
 }

@@ -24,6 +24,8 @@ type Call struct {
 	TTL   time.Duration // that it sets; 0 if it sets none
 	Usec  float64       // measured execution time; 0 if unknown
 
+	WithScores bool // it has the WITHSCORES option
+
 	Script      []Call // the commands that it runs, if it is a script
 	IsElsewhere bool   // in a script, it works on a key outside the script's family
 

@@ -68,7 +68,7 @@ func NewCall(c recording.Call, script []recording.Call, lookUp Catalog) *Call {
 
 // describe returns what the calls of clients and of scripts have in common, for keys of the given size.
 func describe(c recording.Call, size workloads.Pattern) Call {
-	call := Call{Name: c.Name, Rate: 1, Keys: c.Keys, TTL: c.TTL}
+	call := Call{Name: c.Name, Rate: 1, Keys: c.Keys, TTL: c.TTL, WithScores: c.Facts.Has(recording.WithScores)}
 	if !c.Command.IsCustom() {
 		call.Name = strings.ToLower(c.Command.String())
 	}

@@ -187,6 +187,9 @@ func (w *Workload) arguments(sent []string) (t patch.Patch) {
 	if counts != nil {
 		t = t.Set("counts", counts)
 	}
+	if w.WithScores && w.executes(sent, wire.Command.MayReturnScores) {
+		t = t.Set("with_scores", true)
+	}
 	// Every script may set a TTL, so only its steps show whether this one does.
 	if w.TTL > 0 && w.executes(sent, func(c wire.Command) bool { return c.SetsTTL() && !c.IsLua() }) {
 		t = t.Set("ttl", min(w.TTL, schema.MaxDuration))

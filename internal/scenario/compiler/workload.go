@@ -19,10 +19,11 @@ type Workload struct {
 	Keys       []string // literal names, or one template such as "cart:%d"
 	KeysPerTag int      // keys that each hash tag needs for the batches of the family
 
-	Recorded []*Call            // that it stands for
-	Calls    map[string]float64 // ops/s, by [Call.Name]
-	Counts   map[string]float64 // mean [Call.Count], by the name of the simulated command; 0 if unknown
-	TTL      time.Duration      // mean of the TTLs that its calls and their scripts set; 0 if they set none
+	Recorded   []*Call            // that it stands for
+	Calls      map[string]float64 // ops/s, by [Call.Name]
+	Counts     map[string]float64 // mean [Call.Count], by the name of the simulated command; 0 if unknown
+	TTL        time.Duration      // mean of the TTLs that its calls and their scripts set; 0 if they set none
+	WithScores bool               // most of the elements that its ranges return come with their scores
 
 	Script     []Step  // what an average script calls
 	ScriptUsec float64 // mean execution time of the scripts; 0 if unknown
@@ -87,7 +88,26 @@ func newWorkload(keys Keyspace, calls []*Call) Workload {
 	const maxMillis = math.MaxInt64 / 2 / float64(time.Millisecond)
 	w.TTL = time.Duration(round(min(millis.value(), maxMillis))) * time.Millisecond
 	w.setScript(scripts)
+	scored := 0.0
+	for _, c := range calls {
+		scored += c.scoreBalance()
+	}
+	w.WithScores = scored > 0
 	return w
+}
+
+// scoreBalance returns the rate of the elements that c or its script reads with scores, minus the rate of those that
+// it reads without.
+func (c *Call) scoreBalance() (elements float64) {
+	if c.WithScores {
+		elements = float64(c.Count)
+	} else if wire.Is(c.Name, wire.Command.MayReturnScores) {
+		elements = -float64(c.Count)
+	}
+	for i := range c.Script {
+		elements += c.Script[i].scoreBalance()
+	}
+	return float64(elements * c.Rate)
 }
 
 // millisOf rounds a TTL up to milliseconds. An immediate expiry is recorded as 1 ns, and 0 would mean no expiry.

@@ -338,5 +338,8 @@ func (w *Workload) expand(call wire.Call, name string, op *Operation) []string {
 	if c.Complexity() == wire.Trimming && c.Adds() && call.Count > 0 { // XADD with max_length
 		args = slices.Insert(args, 2, "MAXLEN", "~", strconv.Itoa(count))
 	}
+	if op.WithScores && c.MayReturnScores() {
+		args = append(args, "WITHSCORES")
+	}
 	return args
 }
