@@ -111,7 +111,7 @@ func (p *process) runOperation(ctx context.Context, w *scenario.Workload, op *wi
 	switch {
 	case w.FlushInterval > 0 && op.Command == wire.INCR:
 		return p.bufferIncrement(ctx, key, w.FlushInterval)
-	case local.TTL.IsZero() || len(cmds) > 1 || op.Pages > 1 || isRead && !op.Command.IsCacheable():
+	case local.TTL.IsZero() || len(cmds) > 1 || op.Keys > 1 || op.Pages > 1 || isRead && !op.Command.IsCacheable():
 		return p.dispatch(ctx, cmds, anyNode, cmp.Or(w.Split, p.Split))
 	}
 	p.Lock()

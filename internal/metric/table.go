@@ -748,7 +748,7 @@ var (
 	CacheHitRate = define(Info{
 		Name: "cache.hit_rate", Label: "local cache hit ratio",
 		Topic: AboutCaching, Unit: Share, Selectors: byWorkload, HigherIsBetter: true, Common: true, Compare: inPoints,
-		Description: "hit ratio of the local caches",
+		Description: "hit ratio of the local caches, in which each key of an MGET counts as one read",
 	})
 	CacheHits = define(Info{
 		Name: "cache.hits", Label: "reads served by the local caches",

@@ -141,7 +141,7 @@ func TestCacheWithoutGet(t *testing.T) {
 		"kind = \"keys\"\nmix = { get = 0.5, hget = 0.5 }": 0,
 		"kind = \"keys\"\nmix = { hgetall = 1 }":           0,
 		"kind = \"keys\"\nmix = { hget = 1 }":              1,
-		"kind = \"batch\"\ncommand = \"mget\"\nsize = 3":   1,
+		"kind = \"batch\"\ncommand = \"mget\"\nsize = 3":   0,
 	} {
 		s, err := Parse("cache.toml", []byte(head+text), Options{})
 		if err != nil || len(s.Notes()) != notes {

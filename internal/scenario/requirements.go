@@ -212,7 +212,7 @@ var clientRequirements = []requirement{
 		return u.Client.ChunkSize > 0 || u.anyWorkload(func(w Workload) bool { return w.ChunkSize != nil })
 	}},
 
-	{"client.cache.", "*", "without GET, HGETALL, ZRANGE or a similar read in a workload; other reads bypass it",
+	{"client.cache.", "*", "without GET, MGET, HGETALL, ZRANGE or a similar read in a workload; other reads bypass it",
 		func(u *usage) bool { return u.maySend(wire.Command.IsCacheable) }},
 	{"client.cache.", "ttl jitter policy warm cost stale_for invalidate tracking_*",
 		"without client.cache.entries = 1 or more",
@@ -234,8 +234,7 @@ var otherRequirements = []requirement{
 	{"proxy.", "assign", "without proxy.workers = 2 or more", func(u *usage) bool { return u.Proxy.Workers > 1 }},
 
 	{"origin.", "*", "without origin.concurrency = 1 or more", func(u *usage) bool { return u.Origin.Enabled() }},
-	{"origin.", "*", "without GET in a workload; other reads bypass it",
-		func(u *usage) bool { return u.MaySendGET() }},
+	{"origin.", "*", "without GET or MGET in a workload; other reads bypass it", (*usage).MayLoadFromOrigin},
 	{"origin.", "poll_interval recheck", "without origin.lock_ttl", func(u *usage) bool {
 		return u.Origin.LockTTL > 0
 	}},
@@ -321,11 +320,9 @@ func (w *Workload) maySend(f func(wire.Command) bool) bool {
 	return len(w.Sent()) == 0 || slices.ContainsFunc(w.Sent(), f)
 }
 
-// MaySendGET reports whether any workload might send GET, the only read that reaches the origin database.
-func (s *Settings) MaySendGET() bool {
-	return slices.ContainsFunc(s.Workloads, func(w Workload) bool {
-		return w.maySend(func(c wire.Command) bool { return c == wire.GET })
-	})
+// MayLoadFromOrigin reports whether any workload might send a read whose misses reach the origin database.
+func (s *Settings) MayLoadFromOrigin() bool {
+	return slices.ContainsFunc(s.Workloads, func(w Workload) bool { return w.maySend(wire.Command.GetsStrings) })
 }
 
 // MayAccumulate reports whether w might send a command that a write buffer can add up.

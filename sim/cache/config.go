@@ -13,7 +13,7 @@
 // like golang.org/x/sync/singleflight, and the stampede lock is the SET NX PX
 // pattern from the Redis documentation.
 //
-// Only single-key reads are cached; see [wire.Command.IsCacheable].
+// Each key of a read is cached, coalesced and loaded on its own; see [wire.Command.IsCacheable].
 // The package does not model size limits in
 // bytes, the window and doorkeeper of W-TinyLFU, or garbage collection in the
 // application.

@@ -13,7 +13,7 @@ import (
 // while the losers poll with GET and retry the lock after each miss.
 type fill struct {
 	req       Request
-	outcome   clientstats.Outcome // result of the first GET, plus the commands sent since
+	outcome   clientstats.Outcome // result of the first read, plus the commands sent since
 	serial    uint32              // distinguishes fills that reuse a slab entry; 0 if the entry is free
 	awaitedID wire.OpID           // command whose reply the fill is waiting for, or 0
 	holdsLock bool
@@ -49,7 +49,7 @@ func (t *fillTable) remove(i uint32) fill {
 	return f
 }
 
-// startFill starts a fill for a GET that has just missed in the cluster.
+// startFill starts a fill for a read that has just missed in the cluster.
 func (l *Layer) startFill(req *Request, end *clientstats.Outcome) {
 	i := l.fills.add(fill{req: *req, outcome: *end})
 	if l.db.cfg.LockTTL > 0 {
@@ -78,11 +78,9 @@ func (l *Layer) sendForFill(now sim.Time, i uint32, command wire.Command) {
 func (l *Layer) handleFillReply(now sim.Time, req *Request, status wire.Status, v Value, sent sim.Time) {
 	i, ok := l.fills.pending.take(req.ID)
 	isGet := req.Command == wire.GET
-	if isGet && (!ok || v.Missing) {
+	if !ok { // The process has crashed in the meantime.
 		l.env.Copies.Forget(v.Copy)
-	}
-	if !ok {
-		return // the process has crashed in the meantime
+		return
 	}
 	f := &l.fills.slab.All[i]
 	f.awaitedID = 0

@@ -14,6 +14,7 @@ type Request struct {
 	Process  uint16
 	Recorder *clientstats.Recorder // recorder for the operation's workload
 	Token    sim.Ref               // reserved for the Backend
+	Gather   Gather                // as returned by [Layer.Intercept]
 
 	// Background marks a command that the Layer issued itself, and Flags holds
 	// the flags to send it with.
@@ -23,7 +24,7 @@ type Request struct {
 
 // A Value is the result of an operation.
 type Value struct {
-	Copy    uint32 // handle in the CopyTracker, or 0 for none
+	Copy    uint32 // handle in the CopyTracker, or 0 for none; a list if the operation has several keys
 	Missing bool   // the key did not exist
 
 	Buffered bool // the write was acknowledged from a buffer
@@ -47,13 +48,19 @@ type Backend interface {
 
 // A CopyTracker knows which cached copies are stale. It serves only to measure
 // stale reads; the simulated processes never use this information.
+//
+// The copies that one reply carries form a list, whose handle is that of the first. A missing key has no copy.
 type CopyTracker interface {
 	// Copy returns the handle of a new copy of key. It lacks the writes since the time missed, which is
 	// sim.Never for the current value.
 	Copy(key wire.Key, missed sim.Time) uint32
 	// Missed returns the time of the first write that copy does not reflect, or sim.Never.
 	Missed(copy uint32) sim.Time
-	// Forget releases copy. It does nothing if copy is 0.
+	// CloneCopy returns a list of new copies of the values in the list copy, followed by the list rest.
+	CloneCopy(copy, rest uint32) uint32
+	// Unlink separates copy from the rest of its list. It returns the key of copy, and that rest.
+	Unlink(copy uint32) (key wire.Key, rest uint32)
+	// Forget releases a list of copies. It does nothing if copy is 0.
 	Forget(copy uint32)
 }
 
@@ -103,12 +110,14 @@ type Layer struct {
 
 	db         *database // nil without an Origin
 	fills      fillTable
+	gathers    sim.Slab[gather]
 	buffers    bufferSet
 	limiter    limiter
 	background *clientstats.Recorder
 
 	outcome clientstats.Outcome // scratch space
 	keys    []wire.KeyRef       // scratch space
+	found   table               // scratch space
 }
 
 // NewLayer returns a Layer. If cfg.Warm is true, every local cache starts out
@@ -127,37 +136,46 @@ func NewLayer(cfg *Config, origin Origin, env Env) *Layer {
 	return l
 }
 
-// cacheable reports whether the Layer can answer req, which takes a single command.
-func (req *Request) cacheable() bool {
-	return req.Keys == 1 && req.Pages <= 1 && req.Command.IsCacheable()
-}
+// isCacheable reports whether op is a read that the Layer can answer.
+func isCacheable(op *wire.Op) bool { return op.Pages <= 1 && op.Command.IsCacheable() }
 
 // Intercept is called when an operation starts, with its workload's buffer
 // settings. It returns true if the Layer takes over the operation, as a cache
 // hit, a coalesced read, or a buffered or refused write. Otherwise the caller must send the
 // operation to the cluster and pass the result to Complete.
-func (l *Layer) Intercept(now sim.Time, req Request, buffer *Buffer) bool {
+//
+// If it returns a Gather, the caller must send only the keys of [Layer.AppendWanted], pass each successful reply to
+// [Layer.Receive], and set the Gather in the request that it passes to Complete.
+func (l *Layer) Intercept(now sim.Time, req Request, buffer *Buffer) (id Gather, takesOver bool) {
 	if buffer.Limit > 0 && req.Keys == 1 && l.limiter.refuses(now, &req, buffer.Limit) {
 		if req.Recorder.Measuring(now) {
 			req.Recorder.Measured.Refused++
 		}
 		done := l.env.Backend.UseCPU(now, req.Process, l.localOf(&req).cfg.Cost)
 		l.finishLocally(&req, now, done, wire.OK, Value{Refused: true})
-		return true
+		return 0, true
 	}
-	if req.Command.Writes() {
+	switch {
+	case req.Command.Writes():
 		l.dropWrittenKeys(&req)
-		return l.bufferWrite(now, &req, buffer)
+		return 0, l.bufferWrite(now, &req, buffer)
+	case !isCacheable(&req.Op):
+		return 0, false
+	case req.Keys == 1:
+		return 0, l.readLocally(now, &req)
 	}
-	if !req.cacheable() {
-		return false
-	}
-	c := l.localOf(&req)
+	id = l.startGather(now, &req)
+	return id, id == 0
+}
+
+// readLocally reports whether a read of one key gets its value from the local cache, or from a read in flight.
+func (l *Layer) readLocally(now sim.Time, req *Request) bool {
+	c := l.localOf(req)
 	var e *entry
 	if l.caching(c) {
 		e = c.stores[req.Process].get(req.Key)
 		if e != nil && e.expires > now {
-			l.hit(now, &req, e.copy)
+			l.hit(now, req, e.copy)
 			return true
 		}
 	}
@@ -166,9 +184,9 @@ func (l *Layer) Intercept(now sim.Time, req Request, buffer *Buffer) bool {
 		return false
 	}
 	if e != nil && c.cfg.Coalesce == CoalesceStale && e.expires.Add(c.cfg.StaleFor) > now {
-		l.hit(now, &req, e.copy)
+		l.hit(now, req, e.copy)
 	} else {
-		flights.join(waiter{req, now})
+		flights.join(waiter{*req, now})
 	}
 	return true
 }
@@ -213,14 +231,14 @@ func (l *Layer) recordStaleness(r *clientstats.Recorder, start, done sim.Time, c
 func (l *Layer) finishLocally(req *Request, start, done sim.Time, status wire.Status, v Value) {
 	l.outcome = clientstats.Outcome{Start: start, At: done, Breakdown: clientstats.Breakdown{Client: done.Sub(start)},
 		Kind: req.Command.Kind(), Verdict: status}
-	l.env.Backend.Finish(*req, &l.outcome, v)
+	l.deliver(req, &l.outcome, v)
 }
 
-// Annotate prepares an application's command for sending. It flags a read whose
+// Annotate prepares m, a command of the application's operation op, for sending. It flags a read whose
 // reply the Layer needs to see, and gives a SET the Origin's TTL.
-func (l *Layer) Annotate(m *wire.Message) {
+func (l *Layer) Annotate(op *wire.Op, m *wire.Message) {
 	switch {
-	case m.Keys == 1 && m.Command.IsCacheable():
+	case isCacheable(op):
 		m.Flags |= wire.FlagCached
 	case m.Command == wire.SET && l.db != nil:
 		m.TTL = l.db.ttl(m.ID)
@@ -242,13 +260,21 @@ func (l *Layer) Complete(req Request, end *clientstats.Outcome, reply *wire.Mess
 	case req.Background:
 		l.env.Backend.Finish(req, end, v)
 		l.handleBackgroundReply(&req, end, v, sent)
-	case !req.cacheable():
-		l.env.Backend.Finish(req, end, v)
-	case v.Missing && l.db != nil && req.Command == wire.GET:
-		l.env.Copies.Forget(v.Copy)
-		l.startFill(&req, end)
+	case req.Gather != 0:
+		l.completeGather(req.Gather, *end)
+	case isCacheable(&req.Op):
+		l.completeRead(&req, end, v, sent)
 	default:
-		l.finishRead(&req, end, v, sent)
+		l.env.Backend.Finish(req, end, v)
+	}
+}
+
+// completeRead handles the cluster's answer for one key.
+func (l *Layer) completeRead(req *Request, end *clientstats.Outcome, v Value, sent sim.Time) {
+	if v.Missing && l.db != nil && req.Command.GetsStrings() {
+		l.startFill(req, end)
+	} else {
+		l.finishRead(req, end, v, sent)
 	}
 }
 
@@ -256,7 +282,7 @@ func (l *Layer) Complete(req Request, end *clientstats.Outcome, reply *wire.Mess
 // value. The sent argument is the time at which the process asked for the value.
 func (l *Layer) finishRead(req *Request, end *clientstats.Outcome, v Value, sent sim.Time) {
 	now, status := end.At, end.Verdict
-	l.env.Backend.Finish(*req, end, v)
+	l.deliver(req, end, v)
 	c := l.localOf(req)
 	l.finishWaiters(now, &c.flights[req.Process], req.Key, status, v)
 	if status != wire.OK {
@@ -281,14 +307,14 @@ func (l *Layer) finishWaiters(now sim.Time, flights *singleFlight, key wire.Key,
 		if r.Measuring(now) {
 			r.Measured.Coalesced++
 		}
-		if status == wire.OK {
+		if v.Copy != 0 {
 			l.recordStaleness(r, w.start, now, v.Copy)
 		}
 		l.finishLocally(&w.req, w.start, now, status, v)
 	}
 }
 
-// Discard releases the copy, if any, in a reply that arrived too late to be used.
+// Discard releases the copies, if any, in a reply that arrived too late to be used.
 func (l *Layer) Discard(m *wire.Message) {
 	if m.Flags&wire.FlagCached != 0 && m.Command.IsCacheable() && m.Kind == wire.MsgReply && m.Status == wire.OK {
 		l.env.Copies.Forget(m.CopyID)

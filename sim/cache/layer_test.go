@@ -17,9 +17,10 @@ const ms = time.Millisecond
 // every command after 1 ms. It is the Layer's Backend, trackers and actor.
 type harness struct {
 	*Layer
-	sched    *sim.Scheduler[wire.Message]
-	recorder *clientstats.Recorder
-	buffer   Buffer
+	CopyTracker // for the methods that only reads of several keys need
+	sched       *sim.Scheduler[wire.Message]
+	recorder    *clientstats.Recorder
+	buffer      Buffer
 
 	inFlight map[sim.Ref]Request
 	stored   map[wire.Key]bool // keys that exist in the cluster
@@ -56,7 +57,7 @@ func (h *harness) do(at time.Duration, command wire.Command, key wire.Key) {
 	h.sched.Run(sim.Time(at))
 	req := Request{Op: wire.Op{ID: wire.OpID(h.ops), Command: command, Key: key, Keys: 1}, Recorder: h.recorder}
 	h.ops++
-	if !h.Intercept(sim.Time(at), req, &h.buffer) {
+	if _, takesOver := h.Intercept(sim.Time(at), req, &h.buffer); !takesOver {
 		h.send(sim.Time(at), req)
 	}
 }
@@ -65,7 +66,7 @@ func (h *harness) send(now sim.Time, req Request) {
 	ref, m := h.sched.New()
 	*m = wire.Message{Kind: wire.MsgReply, Command: req.Command, Key: req.Key, Keys: 1, Flags: req.Flags, Sent: now}
 	if !req.Background {
-		h.Annotate(m)
+		h.Annotate(&req.Op, m)
 	}
 	h.inFlight[ref] = req
 	name := req.Command.String()
@@ -100,10 +101,10 @@ func (h *harness) execute(m *wire.Message) {
 			m.Flags |= wire.FlagNil
 		}
 		h.locked = m.Command == wire.SET
+	case m.Command == wire.GET && h.stored[m.Key]:
+		m.CopyID = h.Copy(m.Key, sim.Never)
 	case m.Command == wire.GET:
-		if m.CopyID = h.Copy(m.Key, sim.Never); !h.stored[m.Key] {
-			m.Flags |= wire.FlagNil
-		}
+		m.Flags |= wire.FlagNil
 	default:
 		h.stored[m.Key] = true
 	}

@@ -8,7 +8,7 @@ import (
 	"hotslot/sim/wire"
 )
 
-// Origin describes the database behind the cluster. When a GET misses in the
+// Origin describes the database behind the cluster. When a GET or MGET misses a key in the
 // cluster, the process loads the value from the database, returns it to the
 // application and writes it back to the cluster with a TTL.
 type Origin struct {

@@ -37,7 +37,7 @@ func (l *Layer) EachTracked(f func(process int, key wire.Key)) {
 }
 
 // EachPending calls f with the recorder and start time of every unfinished read
-// that the Layer has taken over, that is, every coalesced read and cache fill.
+// that the Layer has taken over, that is, every coalesced read and cache fill. A read of several keys counts once.
 func (l *Layer) EachPending(f func(r *clientstats.Recorder, start sim.Time)) {
 	if l == nil {
 		return
@@ -46,14 +46,21 @@ func (l *Layer) EachPending(f func(r *clientstats.Recorder, start sim.Time)) {
 		for process := range c.flights {
 			for _, waiters := range c.flights[process].flights.All {
 				for _, w := range waiters {
-					f(w.req.Recorder, w.start)
+					if w.req.Gather == 0 {
+						f(w.req.Recorder, w.start)
+					}
 				}
 			}
 		}
 	}
 	for i := range l.fills.slab.All {
-		if fill := &l.fills.slab.All[i]; fill.active() {
+		if fill := &l.fills.slab.All[i]; fill.active() && fill.req.Gather == 0 {
 			f(fill.req.Recorder, fill.outcome.Start)
+		}
+	}
+	for i := range l.gathers.All {
+		if g := &l.gathers.All[i]; g.pending > 0 && len(g.wanted) == 0 { // Otherwise the client has it.
+			f(g.req.Recorder, g.outcome.Start)
 		}
 	}
 }

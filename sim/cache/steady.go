@@ -289,7 +289,8 @@ func (h entryHistory) draw(class *keyClass, key wire.Key, draw uint64) steadyEnt
 	// since returns the seconds since the latest arrival of a Poisson process, given that it is within limit.
 	// Such a time is distributed like the remainder of an unlimited one.
 	since := func(purpose uint64, rate, limit float64) float64 {
-		seconds := h.exponential.At(sim.Mix(draw+purpose)).Seconds() / max(rate, 1e-9)
+		rate = max(rate, 1e-3/limit) // The result is already uniform, and a lower rate would magnify rounding.
+		seconds := h.exponential.At(sim.Mix(draw+purpose)).Seconds() / rate
 		return math.Mod(seconds, limit)
 	}
 	e := steadyEntry{key: key, class: class, idle: since(1, class.reads, cmp.Or(class.maxIdle, day)),
@@ -314,7 +315,7 @@ func (h entryHistory) draw(class *keyClass, key wire.Key, draw uint64) steadyEnt
 type History struct {
 	Rates KeyRates                         // of the commands that reach the nodes
 	TTLs  [wire.MaxWorkloads]time.Duration // mean TTL that each workload writes, or 0
-	// Origin supplies the values that GET misses, and the TTL of those and of SET. It may be disabled.
+	// Origin supplies the values that reads miss, and the TTL of those and of SET. It may be disabled.
 	Origin *Origin
 }
 
@@ -340,7 +341,7 @@ func (h *History) Settle(expiry, written []sim.Time, isStated func(wire.Key) boo
 	}
 	sets := h.Rates(func(w int, c wire.Command) bool { return c.Overwrites() && !hasOwnTTL(w, c) })
 	fills := h.Rates(func(_ int, c wire.Command) bool {
-		return c == wire.GET && h.Origin.Enabled() || c.Creates() && !c.Overwrites()
+		return c.GetsStrings() && h.Origin.Enabled() || c.Creates() && !c.Overwrites()
 	})
 	for key := range expiry {
 		if own[key]+sets[key]+fills[key] == 0 || isStated(wire.Key(key)) {

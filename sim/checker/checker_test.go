@@ -97,12 +97,12 @@ func TestCachedCopyBecomesStaleAtFirstWrite(t *testing.T) {
 	const primary, replica, key = 0, 1, 0
 	h := checker.NewWriteHistory([]slots.Owner{primary, primary}, 1, 0, sim.Never)
 	h.TrackCopies()
-	first, released := h.Copied(1, primary, key), h.Copy(key, sim.Never)
-	clone := h.CloneCopy(first)
+	first, released := h.Copied(1, primary, key, 0), h.Copy(key, sim.Never)
+	clone := h.CloneCopy(first, 0)
 	h.Forget(released)
 	h.Wrote(2, primary, key, 10)
 	h.Wrote(3, primary, key, 20)
-	fromReplica, fromPrimary := h.Copied(4, replica, key), h.Copied(4, primary, key)
+	fromReplica, fromPrimary := h.Copied(4, replica, key, 0), h.Copied(4, primary, key, 0)
 
 	got := []sim.Time{h.Missed(first), h.Missed(clone), h.Missed(fromReplica), h.Missed(fromPrimary)}
 	if want := []sim.Time{2, 2, 2, sim.Never}; !slices.Equal(got, want) {

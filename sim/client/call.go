@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"hotslot/sim"
+	"hotslot/sim/cache"
 	"hotslot/sim/wire"
 )
 
@@ -18,7 +19,8 @@ type operation struct {
 // A request is what an operation asks for, and in which process.
 type request struct {
 	wire.Op
-	relayedRequest sim.Ref // in a proxy's client, the application's request
+	relayedRequest sim.Ref      // in a proxy's client, the application's request
+	gather         cache.Gather // the cache layer's state, if it takes part in a read of several keys
 	process        uint16
 
 	// background marks a command from the cache layer. It is sent like any other,

@@ -58,7 +58,7 @@ func (c *Client) EachFlush(f func(wire.OpID)) {
 // cacheRequest converts op for the cache layer.
 func (op *operation) cacheRequest() cache.Request {
 	return cache.Request{Op: op.Op, Process: op.process, Recorder: op.gen.recorder, Token: op.relayedRequest,
-		Background: op.background, Flags: op.flags}
+		Gather: op.gather, Background: op.background, Flags: op.flags}
 }
 
 // cacheBackend adapts a Client to [cache.Backend]. It has no state of its own.

@@ -79,6 +79,9 @@ func (c *Client) completeCommand(at sim.Time, k call, m *wire.Message) {
 	} else if m.Flags&wire.FlagUnreplicated != 0 && recorder.Measuring(at) {
 		recorder.Measured.WaitTimeouts++
 	}
+	if k.op.gather != 0 && m.Status == wire.OK {
+		c.LocalCache.Receive(k.op.gather, m)
+	}
 	c.leavePipeline(at, k, m)
 	k.messages--
 	k.parts()[m.Part].inFlight = false

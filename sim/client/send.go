@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"hotslot/sim"
+	"hotslot/sim/cache"
 	"hotslot/sim/wire"
 )
 
@@ -17,15 +18,23 @@ func (c *Client) start(now sim.Time, op *operation) {
 		s.keys = c.appendKeys(s.keys[:0], op)
 		s.observe(op.ID, op.process, s.keys)
 	}
-	if c.LocalCache != nil && !op.background && !consumes &&
-		c.LocalCache.Intercept(now, op.cacheRequest(), &op.gen.Buffer) {
-		return
+	var gather cache.Gather
+	if c.LocalCache != nil && !op.background && !consumes {
+		var takesOver bool
+		gather, takesOver = c.LocalCache.Intercept(now, op.cacheRequest(), &op.gen.Buffer)
+		if takesOver {
+			return
+		}
 	}
 	k := c.calls.add(now, op)
+	k.op.gather = gather
 	if c.cfg.Deadline > 0 && !op.gen.blocks(op.ID) {
 		c.startDeadline(now, k)
 	}
-	if op.Keys != 1 || op.Pages > 1 || op.gen.needsExpire(op.Command) || c.cfg.Stateless {
+	if gather != 0 {
+		b := k.startBatch()
+		b.keys = c.LocalCache.AppendWanted(b.keys, gather)
+	} else if op.Keys != 1 || op.Pages > 1 || op.gen.needsExpire(op.Command) || c.cfg.Stateless {
 		b := k.startBatch()
 		b.keys = c.appendKeys(b.keys, op)
 	}
@@ -151,7 +160,7 @@ func (c *Client) encode(k call, index uint16, ref sim.Ref, m *wire.Message) {
 		m.Acks = gen.Acks
 	}
 	if c.LocalCache != nil && !op.background && gen.consumers == nil {
-		c.LocalCache.Annotate(m)
+		c.LocalCache.Annotate(&op.Op, m)
 	}
 }
 

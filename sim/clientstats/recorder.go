@@ -70,6 +70,7 @@ type Measured struct {
 	RetriedWrites uint64 // retried writes that may already have been executed
 	WaitTimeouts  uint64 // writes whose WAIT timed out
 
+	FurtherKeys  uint64        // keys after the first in reads that a cache could answer
 	Hits         uint64        // reads answered by the local cache
 	Coalesced    uint64        // reads that shared the reply to another read
 	Refused      uint64        // operations that a process refused because it knew that their key was over its limit
@@ -240,6 +241,7 @@ func (m *Measured) Add(o *Measured) {
 	m.Retries += o.Retries
 	m.RetriedWrites += o.RetriedWrites
 	m.WaitTimeouts += o.WaitTimeouts
+	m.FurtherKeys += o.FurtherKeys
 	m.Hits += o.Hits
 	m.Coalesced += o.Coalesced
 	m.Refused += o.Refused

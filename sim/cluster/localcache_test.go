@@ -162,7 +162,7 @@ func TestRandomCacheConfigs(t *testing.T) {
 		if a.Sched.Fingerprint() != b.Sched.Fingerprint() {
 			t.Errorf("seed %d: two runs differ", seed)
 		}
-		open := a.Recorders[0].InFlight() + a.Recorders[0].Late
+		open := randomBatchSize * (a.Recorders[0].InFlight() + a.Recorders[0].Late)
 		kept, cached := a.History.LiveCopies(), a.Client.LocalCache.CachedEntries()
 		if kept < cached || uint64(kept) > uint64(cached)+open {
 			t.Errorf("seed %d: history tracks %d values for %d cache entries and %d pending operations", seed, kept,
@@ -170,6 +170,9 @@ func TestRandomCacheConfigs(t *testing.T) {
 		}
 	}
 }
+
+// randomBatchSize is the most keys in an operation of randomCacheCluster.
+const randomBatchSize = 5
 
 // randomCacheCluster returns a cluster with random cache, origin and write buffer
 // settings and random faults. It calls set last, for further changes.
@@ -180,6 +183,11 @@ func randomCacheCluster(t *testing.T, seed uint64, set func(*Config)) *Cluster {
 	spec := workloads.Spec{Count: 50, Rate: float64(1000 * (1 + pick(30))),
 		Popularity: workloads.Popularity{Kind: "zipf", Theta: 1}, Mix: []workloads.Share{
 			{Command: "get", Share: 0.8}, {Command: "set", Share: 0.1}, {Command: "incr", Share: 0.1}}}
+	if seed%2 == 1 {
+		spec.Kind, spec.Command, spec.Size = "batch", []string{"mget", "get"}[pick(2)], randomBatchSize
+		spec.KeyPattern, spec.Tags.Count = "{%t}:%d", 4
+		spec.Rate, spec.Mix = spec.Rate/randomBatchSize, nil
+	}
 	return newCacheCluster(t, spec, seed, 400*time.Millisecond, func(c *Config) {
 		local := &c.Client.Cache
 		local.Entries, local.TTL, local.Jitter = 20*pick(3),

@@ -191,7 +191,7 @@ func TestRandomProxyConfigs(t *testing.T) {
 		if a.Sched.Fingerprint() != b.Sched.Fingerprint() {
 			t.Errorf("seed %d: two runs differ", seed)
 		}
-		open := a.Recorders[0].InFlight() + a.Recorders[0].Late
+		open := randomBatchSize * (a.Recorders[0].InFlight() + a.Recorders[0].Late)
 		cached := a.Client.LocalCache.CachedEntries() + a.Caller.LocalCache.CachedEntries()
 		if kept := a.History.LiveCopies(); kept < cached || uint64(kept) > uint64(cached)+2*open {
 			t.Errorf("seed %d: history tracks %d values for %d cache entries and %d pending operations",

@@ -68,7 +68,7 @@ func (c *Config) retainingRates() []float64 {
 	}
 	tracksUse := strings.HasSuffix(policy, "-lru") || strings.HasSuffix(policy, "-lfu")
 	return c.ratesAtNodes()(func(_ int, command wire.Command) bool {
-		return tracksUse || command.Creates() || command == wire.GET && c.Origin.Enabled()
+		return tracksUse || command.Creates() || command.GetsStrings() && c.Origin.Enabled()
 	})
 }
 

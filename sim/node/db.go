@@ -169,20 +169,20 @@ func (db *database) read(at sim.Time, m *wire.Message) {
 	}
 	observe := mayBeStale && env.Net.Awaited(at, m)
 	found := int64(0)
+	m.CopyID = 0
 	for _, k := range db.proc.keysOf(m) {
-		if db.lookupKeyRead(at, m.ID, k, observe) {
-			found++
+		if !db.lookupKeyRead(at, m.ID, k, observe) {
+			continue
+		}
+		found++
+		if m.Flags&wire.FlagCached != 0 {
+			m.CopyID = env.Observer.Copied(at, db.proc.id, k.Key, m.CopyID)
 		}
 	}
 	if m.Keys != 1 {
 		m.Size = m.Size * found / int64(m.Keys)
-		return
-	}
-	if found == 0 {
+	} else if found == 0 {
 		m.Flags |= wire.FlagNil
-	}
-	if m.Flags&wire.FlagCached != 0 {
-		m.CopyID = env.Observer.Copied(at, db.proc.id, m.Key)
 	}
 }
 

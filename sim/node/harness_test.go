@@ -395,7 +395,7 @@ func (h *harness) Erased(at sim.Time, node sim.ActorID) { h.logf(at, "node %d: d
 
 func (*harness) Wrote(sim.Time, sim.ActorID, wire.Key, *wire.Message)          {}
 func (*harness) Read(sim.Time, sim.ActorID, wire.Key)                          {}
-func (*harness) Copied(sim.Time, sim.ActorID, wire.Key) uint32                 { return 1 }
+func (*harness) Copied(sim.Time, sim.ActorID, wire.Key, uint32) uint32         { return 1 }
 func (*harness) Restored(sim.Time, sim.ActorID, wire.Key, uint64, sim.ActorID) {}
 func (*harness) Removed(sim.Time, sim.ActorID, wire.Key, uint64)               {}
 func (*harness) Snapshot(sim.ActorID, sim.ActorID)                             {}

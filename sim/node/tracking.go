@@ -117,7 +117,11 @@ func (t *Tracker) trackRead(at sim.Time, m *wire.Message) sim.Time {
 	if t == nil || t.config.Untracked[m.ID.Workload()] {
 		return at
 	}
-	return t.proc.spend(at, serverstats.Commands, t.remember(m.Process, m.Key))
+	var work time.Duration
+	for _, k := range t.proc.keysOf(m) {
+		work += t.remember(m.Process, k.Key)
+	}
+	return t.proc.spend(at, serverstats.Commands, work)
 }
 
 // remember adds an entry to the table (trackingRememberKeys) and returns the CPU cost.

@@ -50,8 +50,8 @@ type Proxy struct {
 
 // A CopyTracker tracks cached copies of values, in order to measure stale reads.
 type CopyTracker interface {
-	// CloneCopy returns the handle of a new copy of the same value as an existing copy.
-	CloneCopy(copy uint32) uint32
+	// CloneCopy returns a list of new copies of the values in the list copy, followed by the list rest.
+	CloneCopy(copy, rest uint32) uint32
 	// Forget releases the given copy.
 	Forget(copy uint32)
 }

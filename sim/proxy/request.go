@@ -59,8 +59,8 @@ func (p *Proxy) Complete(request sim.Ref, end *clientstats.Outcome, v cache.Valu
 			m.Flags |= wire.FlagNil
 		}
 		m.CopyID = 0
-		if m.Command.IsCacheable() && v.Copy != 0 && end.Verdict == wire.OK {
-			m.CopyID = p.copies.CloneCopy(v.Copy)
+		if end.Verdict == wire.OK {
+			m.CopyID = p.copies.CloneCopy(v.Copy, 0)
 		}
 	}
 	p.sched.Post(end.At, pd.id, request)

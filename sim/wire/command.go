@@ -282,10 +282,13 @@ func (c Command) Creates() bool { return c.is(denyoom|moves) && !c.is(needsKey) 
 // ReadsAll reports whether c returns every element of a collection.
 func (c Command) ReadsAll() bool { return c.Complexity() == Linear && c.ReturnsValues() }
 
-// IsCacheable reports whether a local cache can keep the reply to c under its key alone, which holds
-// for GET and for reads of a whole collection or of a range of ranks, such as the top 100.
+// GetsStrings reports whether c is GET or MGET, the reads whose misses an application loads from its database.
+func (c Command) GetsStrings() bool { return c == GET || c == MGET }
+
+// IsCacheable reports whether a local cache can keep each value of the reply to c under its key alone, which holds
+// for GET, MGET and reads of a whole collection or of a range of ranks, such as the top 100.
 func (c Command) IsCacheable() bool {
-	return c == GET ||
+	return c.GetsStrings() ||
 		!c.Writes() && !c.IsMultiKey() && (c.ReadsAll() || c.Syntax().Count == CountRange && c.ReturnsValues())
 }
 

@@ -98,7 +98,7 @@ type Message struct {
 	Conn   uint32      // connection that carries the message; for a request, 0 means a private connection
 	Handle uint32      // handle of the state that the message refers to (see Kind); 0 for none
 	Arg    uint32      // the Op.Count of a command; for a timer or HELLO, the generation of Handle
-	CopyID uint32      // handle of the cached copy created by a read with FlagCached
+	CopyID uint32      // handle of the list of cached copies created by a read with FlagCached
 	Next   sim.Ref     // next message in the same Queue or pipeline
 
 	Process     uint16      // client process that sent the request

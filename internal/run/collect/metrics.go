@@ -443,8 +443,8 @@ var evaluations = map[metric.ID]evaluation{
 		denominator: nodeLookups,
 	},
 	metric.CacheHitRate: {
-		value:       func(q *query) float64 { return ratio(float64(q.ops.Hits), float64(q.ops.Ops[wire.ReadOp])) },
-		denominator: completedOps(wire.ReadOp),
+		value:       func(q *query) float64 { return ratio(float64(q.ops.Hits), keysRead(q)) },
+		denominator: keysRead,
 	},
 	metric.CacheHits: {value: func(q *query) float64 { return float64(q.ops.Hits) }},
 	metric.CacheKeys: {value: func(q *query) float64 {
@@ -685,6 +685,8 @@ func endsMidMigration(q *query) bool {
 
 // The following functions compute denominators and their terms.
 func allCommands(q *query) float64 { return sum(q.nodes.each(q.nodes.commands)) }
+
+func keysRead(q *query) float64 { return float64(q.ops.Ops[wire.ReadOp] + q.ops.FurtherKeys) }
 
 func allLookups(q *query) float64 {
 	return nodeLookups(q) + float64(q.clients.all.Hits+q.clients.all.Coalesced)

@@ -578,7 +578,7 @@ func newDemand(l workloads.Load, w scenario.Workload, c *client.Config) client.W
 func (p *runSpec) comparedValues(m *collect.Run, workloads []result.Workload) map[result.MetricKey]float64 {
 	values := map[result.MetricKey]float64{}
 	for _, c := range result.ComparedQuantities(workloads) {
-		if c.Topic == metric.AboutOrigin && !p.strategy.Settings.MaySendGET() {
+		if c.Topic == metric.AboutOrigin && !p.strategy.Settings.MayLoadFromOrigin() {
 			continue
 		}
 		if v := m.Value(c); text.Finite(v) && scenario.MissingSetting(c.Topic, &p.strategy.Settings) == "" {

@@ -252,7 +252,7 @@ func isReadHeavy(w *scenario.Workload) bool { return readShare(w) >= notableShar
 
 // isCacheable reports whether w is read-heavy and its reads can use a local cache.
 func isCacheable(w *scenario.Workload) bool {
-	return isReadHeavy(w) && w.BatchSize() == 1 && (w.Sent() == nil || sends(w, wire.Command.IsCacheable))
+	return isReadHeavy(w) && (w.Sent() == nil || sends(w, wire.Command.IsCacheable))
 }
 
 // shareOf returns the share of w's operations whose command satisfies f.

@@ -160,6 +160,7 @@ var withoutMitigation = map[string]string{
 	"key-to-slot":               "shows how keys are hashed",
 	"hot-key-detection":         "shows how a hot key is found",
 	"lfu-counters":              "shows how a hot key is found",
+	"mget-misses-like-get":      "shows which reads miss",
 	"copies-and-batches":        "shows the cost of a mitigation",
 	"hash-tag-search":           "shows how tags are found",
 	"larger-offset-wins":        "shows which replica is elected",

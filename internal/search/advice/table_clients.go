@@ -202,7 +202,7 @@ var cacheMitigations = []mitigation{{
 	name:     "request-coalescing",
 	givesUp:  guarantees{workloads.FreshReads},
 	fixes:    causes{rule.Database, rule.HotKey, rule.HotSlot, rule.Bandwidth, rule.BigValues},
-	when:     "the busy workload reads with GET; for big values, they must miss a local cache",
+	when:     "the busy workload reads with GET or MGET; for big values, they must miss a local cache",
 	change:   "merge concurrent reads of the same key into one request in each process",
 	tradeOff: "a read can share a reply to a request that was sent before it, and so miss a recent write",
 	apply: func(p *problem) edit {

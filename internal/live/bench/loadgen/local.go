@@ -83,15 +83,21 @@ func (s *localState) intercept(op *Operation) *Operation {
 		}
 	}
 	switch {
-	case op.Keys > 1 || op.Pages > 1:
-	case w.Settings.FlushInterval > 0 && op.Command.Accumulates():
+	case op.Pages > 1:
+	case w.Settings.FlushInterval > 0 && op.Command.Accumulates() && op.Keys == 1:
 		return s.buffer(op, s.buffers[process])
 	case w.cache.Entries > 0 && op.Command.IsCacheable():
-		expires, found := values.Get(op.Key)
-		op.IsLocal = found && (op.Due < expires || w.cache.TTL.Mean() == 0)
+		var wanted []wire.KeyRef
+		for _, ref := range op.Refs {
+			if expires, found := values.Get(ref.Key); !found || op.Due >= expires && w.cache.TTL.Mean() > 0 {
+				jitter := 1 + w.cache.Jitter*(2*s.random.Float64()-1)
+				values.Add(ref.Key, op.Due+time.Duration(jitter*float64(s.ttl.At(s.random.Uint64()))))
+				wanted = append(wanted, ref)
+			}
+		}
+		op.IsLocal = wanted == nil
 		if !op.IsLocal {
-			jitter := 1 + w.cache.Jitter*(2*s.random.Float64()-1)
-			values.Add(op.Key, op.Due+time.Duration(jitter*float64(s.ttl.At(s.random.Uint64()))))
+			op.Refs = wanted
 		}
 	}
 	return nil
