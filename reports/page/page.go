@@ -26,7 +26,7 @@ import (
 	"hotslot/result"
 )
 
-//go:generate go tool esbuild src/report.js src/worker.js src/page.css src/lessons.js src/lessons.css --bundle --minify --line-limit=200 --log-level=warning --outdir=bundle
+//go:generate go run github.com/evanw/esbuild/cmd/esbuild src/report.js src/worker.js src/page.css src/lessons.js src/lessons.css --bundle --minify --line-limit=200 --log-level=warning --outdir=bundle
 
 var (
 	//go:embed bundle/report.js
