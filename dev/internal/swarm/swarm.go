@@ -41,8 +41,14 @@ type Options struct {
 	Fixes    bool          // with Advice, also judge the recommended fixes, which takes far longer
 	Match    string        // regular expression that a scenario's text must match; other seeds are skipped
 
+	// MaxEvents, unless it is 0, abandons a run after this many events. Its scenario counts as too large.
+	MaxEvents uint64
+
 	dir string // directory that contains the recording
 }
+
+// tooLarge is the entry of a [Tally] for scenarios that exceeded the queue limit or [Options.MaxEvents].
+const tooLarge = "scenarios that were too large"
 
 // A Failure is a simulator bug found by one seed.
 type Failure struct {
@@ -150,7 +156,7 @@ func (o *Options) run(ctx context.Context, seed uint64, match *regexp.Regexp) (T
 	r, t, err := o.simulate(ctx, s)
 	switch {
 	case errors.Is(err, cluster.ErrTooLarge):
-		return Tally{"scenarios": 1, "scenarios that exceeded the queue limit": 1}, nil
+		return Tally{"scenarios": 1, tooLarge: 1}, nil
 	case err != nil:
 		return Tally{"scenarios": 1, "failures: " + signature(err.Error()): 1},
 			&Failure{Seed: seed, Message: err.Error()}
@@ -171,7 +177,7 @@ func (o *Options) simulate(ctx context.Context, s *scenario.Scenario) (r *result
 	var sum uint32
 	for jobs := range 2 {
 		before := sum
-		options := experiment.Options{Jobs: 1 + jobs, Events: true}
+		options := experiment.Options{Jobs: 1 + jobs, Events: true, MaxEvents: o.MaxEvents}
 		if options.Jobs == 1 {
 			options.Checked = t.addCoverage
 		}

@@ -60,9 +60,14 @@ func TestFeatureAlone(t *testing.T) {
 func TestFeatureCoverage(t *testing.T) {
 	tier.Slow(t)
 	const seeds = 400
-	all, err := Run(t.Context(), Options{Seed: 1000, Seeds: seeds}, experiment.Shard{}, func(*Failure) {})
+	// Without a limit, a single storm of events can take as long as all the other scenarios.
+	o := Options{Seed: 1000, Seeds: seeds, MaxEvents: 5_000_000}
+	all, err := Run(t.Context(), o, experiment.Shard{}, func(*Failure) {})
 	if err != nil {
 		t.Fatal(err)
+	}
+	if n := all.Tally[tooLarge]; n > seeds/100 {
+		t.Errorf("%d of %d scenarios were too large to check", n, seeds)
 	}
 	for _, f := range all.Failures {
 		t.Errorf("%v\n%s", f, f.Scenario)
