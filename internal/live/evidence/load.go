@@ -55,6 +55,18 @@ func (l *Load) Usec() float64 { return sumCalls(l.Calls).Usec }
 // Bytes returns the bytes per second that the node exchanges with clients.
 func (l *Load) Bytes() float64 { return l.BytesIn + l.BytesOut }
 
+// Share returns the [Calls.Significance] of part within whole, which are per second on a node with load l. It takes
+// whole to be at least a light load. On a node that does almost nothing, health checks and monitoring would otherwise
+// be a large share of everything.
+func (l *Load) Share(part, whole Calls) float64 {
+	const lightRate = 100 // ops/s
+	least := Calls{Calls: lightRate, Usec: MinCPU * 1e6}
+	if l.Period == Untimed { // The scale is arbitrary, so only the commands of all kinds can serve as a measure.
+		least = Calls{Calls: PlaceholderRate}
+	}
+	return part.Significance(Calls{Calls: max(whole.Calls, least.Calls), Usec: max(whole.Usec, least.Usec)})
+}
+
 // sumCalls adds up the calls in name order, so that the floating-point result is
 // deterministic.
 func sumCalls(calls map[string]Calls) (sum Calls) {

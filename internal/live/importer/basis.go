@@ -116,7 +116,7 @@ func (d *Draft) assessLoad() Assessment {
 	case d.hasNoCalls:
 		a.Detail, a.Remedy = "no client commands to simulate in "+text.Span(seconds), collectBusy
 	// An instantaneous rate covers no period, so there is no count of calls to judge it by.
-	case weakest != evidence.Instant && (calls < evidence.MinCalls || d.rate() < evidence.MinRate):
+	case weakest != evidence.Instant && calls < evidence.MinCalls, d.rate() < evidence.MinRate:
 		a.Detail = fmt.Sprintf("idle, with %s client commands in %s", text.Digits(calls, 3), text.Span(seconds))
 		a.Remedy = collectBusy
 	case weakest == evidence.Instant:
@@ -291,7 +291,11 @@ func (d *Draft) omissions() (all []string) {
 		}
 	}
 	// Execution time is a small part of the CPU time, so use the latter if it is known.
-	matters, unexplained := !d.CostsFitted && left.Significance(total) > evidence.MaterialShare, 0.0
+	perNode := 1 / float64(max(1, len(d.MeasuredNodes())))
+	matters := !d.CostsFitted && d.AnyLoad(func(l *evidence.Load) bool {
+		return l.Share(left.ScaledBy(perNode), total.ScaledBy(perNode)) > evidence.MaterialShare
+	})
+	unexplained := 0.0
 	for _, n := range d.MeasuredNodes() {
 		if l := n.Load; l.CPU >= evidence.MinCPU {
 			matters = matters || l.LeftOutCPU > evidence.MaterialShare*l.CPU

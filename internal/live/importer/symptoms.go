@@ -347,8 +347,13 @@ var errorRules = []struct {
 // rates describes the counters that grow too fast compared with a node's commands.
 func (d *Draft) rates(o *observations) {
 	report := func(rule result.Rule, minShare float64, noun, message string, rate func(*evidence.Load) float64) {
-		n, worst := d.WorstLoad(rate)
-		if n == nil || worst < minShare*n.Load.Rate() || worst*n.Load.Seconds < evidence.MinCalls {
+		n, worst := d.WorstLoad(func(l *evidence.Load) float64 {
+			if l.Share(evidence.Calls{Calls: rate(l)}, evidence.Calls{Calls: l.Rate()}) < minShare {
+				return 0
+			}
+			return rate(l)
+		})
+		if n == nil || worst*n.Load.Seconds < evidence.MinCalls {
 			return
 		}
 		often := text.Digits(worst, 3) + " " + noun + "s per second"
@@ -393,8 +398,8 @@ func (d *Draft) serverWork(o *observations) {
 		}
 		l := n.Load
 		c, rates := work(l)
-		if usec > evidence.MaterialShare*cmp.Or(l.CPU*1e6, l.Usec()) && c.Calls >= evidence.MinRate &&
-			c.Calls*l.Seconds >= evidence.MinCalls {
+		share := l.Share(evidence.Calls{Usec: usec}, evidence.Calls{Usec: cmp.Or(l.CPU*1e6, l.Usec())})
+		if share > evidence.MaterialShare && c.Calls >= evidence.MinRate && c.Calls*l.Seconds >= evidence.MinCalls {
 			message := fmt.Sprintf("%s has answered %s %s commands at %s each", d.Label(n),
 				text.Integer(math.Round(c.Calls*l.Seconds)), text.List(evidence.SortedByValue(rates)),
 				FormatDuration(c.Mean()))

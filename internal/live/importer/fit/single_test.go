@@ -73,6 +73,11 @@ var singleFiles = map[string]struct {
 		im.wantDiagnostics(rule.HotSlot, "^unknown")
 		im.wantText("!banner")
 	}},
+	"idle-health-check": {false, func(im *imported) {
+		im.wantBasis("load", importer.Invented)
+		im.wantDiagnostics(rule.ConnectionStorm)
+		im.want("differences", im.Differences, []string(nil))
+	}},
 	"idle-node": {false, func(im *imported) {
 		im.wantBasis("load", importer.Invented)
 		im.wantText("idle, with 7 client commands", "HEADROOM unknown", "!times this load", "!simulate capacity")

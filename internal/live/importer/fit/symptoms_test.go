@@ -3,10 +3,13 @@ package fit
 import (
 	"fmt"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 
+	"hotslot/internal/rule"
 	"hotslot/internal/testutil/dumps"
+	"hotslot/result"
 	"hotslot/sim/slots"
 )
 
@@ -43,6 +46,34 @@ func TestSymptoms(t *testing.T) {
 			[]string{"OUT OF MEMORY node-1 returns 1,000 OOM errors per second", `rule = "out-of-memory"`, "!MOVED"}},
 	} {
 		t.Run(tt.name, func(t *testing.T) { dumps.WantMatches(t, output(t, tt.text, false), tt.want...) })
+	}
+}
+
+// A ratio is a finding on a busy node, but not on one that does almost nothing.
+func TestRatiosOfTinyRates(t *testing.T) {
+	const counters = "total_commands_processed:100000\ncmdstat_get:calls=90000,usec=180000\n"
+	for want, field := range map[result.Rule]string{
+		rule.ConnectionStorm: "total_connections_received:20000",
+		rule.Expiration:      "expired_keys:80000",
+		rule.Eviction:        "evicted_keys:20000",
+		rule.Redirects:       "errorstat_MOVED:count=5000",
+		rule.TopologyQueries: "cmdstat_cluster|slots:calls=10000,usec=1000000",
+	} {
+		for uptime, isBusy := range map[int]bool{100: true, 10_000: false} {
+			d := draftOf(t, fmt.Sprintf("uptime_in_seconds:%d\n%s%s\n", uptime, counters, field))
+			got := slices.ContainsFunc(d.Diagnostics(), func(o result.Diagnostic) bool { return o.Rule == want })
+			if got != isBusy {
+				t.Errorf("%s in %d s: got %v for %s, want %v", field, uptime, got, want, isBusy)
+			}
+		}
+	}
+}
+
+// The rate at one moment can be as idle as an average.
+func TestIdleAtOneMoment(t *testing.T) {
+	d := draftOf(t, "instantaneous_ops_per_sec:1\ncmdstat_ping:calls=90000,usec=9000\ncmdstat_get:calls=500,usec=900\n")
+	if !d.IsLoadGuessed() {
+		t.Errorf("the load is %s, want it to be unknown", d.DescribeLoad())
 	}
 }
 
