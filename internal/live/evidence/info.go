@@ -70,7 +70,7 @@ var numericFields = strings.Fields(`uptime_in_seconds server_time_usec io_thread
 	mem_replica_full_sync_buffer mem_replicas_repl_buffer mem_cluster_slot_import mem_cluster_slot_export
 	mem_cluster_slot_migration_input_buffer mem_cluster_slot_migration_output_buffer
 	used_active_time_main_thread io_threaded_reads_processed io_threaded_writes_processed
-	cluster_size cluster_known_nodes cluster_slots_assigned cluster_slots_fail`)
+	cluster_connections cluster_size cluster_known_nodes cluster_slots_assigned cluster_slots_fail`)
 
 // Keys in [Sample.Numbers] that summarize the replicas that a primary lists.
 const (

@@ -3,6 +3,7 @@ package evidence
 import (
 	"cmp"
 	"fmt"
+	"math"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -11,7 +12,7 @@ import (
 )
 
 // A Layout describes a deployment without identifying its nodes. It comes from
-// CLUSTER INFO or Sentinel.
+// CLUSTER INFO, Sentinel or the number of bus connections.
 type Layout struct {
 	Source    string // the command that shows the layout; "" if there is none
 	Replicas  []int  // number of replicas of each primary
@@ -19,6 +20,9 @@ type Layout struct {
 	Sentinels int    // number of Sentinels; 0 without Sentinel
 	Monitored string // name of the primary that the Sentinels monitor
 	Down      bool   // whether the Sentinels consider that primary down
+
+	// The size that cluster_connections implies, or 0 if another source shows it. Shards is an estimate.
+	Nodes, Shards int
 }
 
 // Limits of a scenario.
@@ -77,6 +81,7 @@ func (e *Evidence) inferNodes(servers []*Server) {
 			n.PrimaryID = e.primaryOf(n).ID
 		}
 	}
+	e.estimateLayout()
 	for len(e.Primaries()) < max(1, len(e.Layout.Replicas)) {
 		e.addNode(false)
 	}
@@ -98,6 +103,31 @@ func (e *Evidence) inferNodes(servers []*Server) {
 		}
 	}
 	e.sortNodes()
+}
+
+// estimateLayout sets the layout from cluster_connections in INFO, unless it is already known. A node counts two bus
+// connections for each other node (getClusterConnectionsCount). The shards that no source shows are assumed to
+// have as many replicas as the others.
+func (e *Evidence) estimateLayout() {
+	connections := slices.Max(append(e.Readings("cluster_connections"), 0))
+	if connections == 0 || e.Layout.Source != "" {
+		return
+	}
+	primaries, replicas, seen := e.Primaries(), e.ReplicaCounts(), 0.0
+	for i, p := range primaries {
+		seen += 1 + max(float64(replicas[i]), p.Latest().Numbers["connected_slaves"])
+	}
+	nodes := math.Floor(connections/2) + 1
+	if nodes < seen || nodes > slots.Count { // The count is not that of these servers' cluster.
+		return
+	}
+	shards := math.Round(nodes * float64(len(primaries)) / seen)
+	e.Layout.Nodes, e.Layout.Shards = int(nodes), int(shards)
+	// A further shard would get slots that are a guess, and with them the keys that were seen on a known one.
+	namesKeys := len(e.Recordings)+len(e.HotKeys)+len(e.BigKeys)+len(e.SlowKeys)+len(e.SlotStats) > 0
+	if !namesKeys || int(shards) == len(primaries) {
+		e.Layout.setSize("cluster_connections in INFO", shards, nodes-shards)
+	}
 }
 
 // UnknownHost is the host of a node whose address no source shows.

@@ -70,6 +70,13 @@ func (d *Draft) assessTopology() Assessment {
 		a.Detail = "from a list of nodes that is incomplete, edited or inconsistent"
 	case d.Layout.Sentinels > 0:
 		a.Basis, a.Detail = Measured, "from "+d.Layout.Source
+	case d.Layout.Shards > 0:
+		a.Detail = fmt.Sprintf("cluster_connections in INFO shows %d nodes, which makes about %s",
+			d.Layout.Nodes, text.Plural(d.Layout.Shards, "shard"))
+		if primaries < d.Layout.Shards {
+			a.Basis = Unknown
+			a.Detail += fmt.Sprintf(", but the scenario has only the %d that the sources show", primaries)
+		}
 	case d.Layout.Source != "":
 		a.Detail = "the number of primaries is from " + d.Layout.Source + ", and the slots are spread evenly"
 	case forCluster != "":

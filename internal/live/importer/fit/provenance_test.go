@@ -107,3 +107,23 @@ func TestScrapedReplicasFindTheirPrimaries(t *testing.T) {
 	dumps.WantMatches(t, output(t, primaries+scrape(3, "slave", "")+scrape(4, "slave", "redis-0.svc"), false),
 		"primaries = 2 ", "replicas = 1 ", "spreads the replicas evenly")
 }
+
+func TestSizeFromBusConnections(t *testing.T) {
+	const info = "redis_mode:cluster\ncluster_connections:22\n" // 12 nodes
+	for _, tt := range []struct {
+		name, text        string
+		shards, primaries int
+	}{
+		{"no replicas", "role:master\nconnected_slaves:0\n", 12, 12},
+		{"two replicas", "role:master\nconnected_slaves:2\n", 4, 4},
+		{"seen from a replica", "role:slave\nconnected_slaves:0\n", 6, 6},
+		{"CLUSTER INFO is exact", "cluster_known_nodes:12\ncluster_size:3\n", 0, 3},
+		{"a key stays on its node", "connected_slaves:1\nhot key found with counter: 255\tkeyname: \"a\"\n", 6, 1},
+	} {
+		d := draftOf(t, info+tt.text)
+		if d.Layout.Shards != tt.shards || len(d.Primaries()) != tt.primaries {
+			t.Errorf("%s: got an estimate of %d shards and %d primaries, want %d and %d",
+				tt.name, d.Layout.Shards, len(d.Primaries()), tt.shards, tt.primaries)
+		}
+	}
+}

@@ -47,6 +47,12 @@ var singleFiles = map[string]struct {
 		im.want("symptom", im.scenario.Basis.Evidence.Symptoms[0].Rule, rule.ClusterBus)
 		im.wantText("HEADROOM none", "3.1 GB is not data")
 	}},
+	"cluster-connections": {false, func(im *imported) {
+		im.want("primaries", im.settings.Cluster.Primaries, 48)
+		im.want("replicas", im.settings.Cluster.Topology().Replicas, 1)
+		im.wantBasis("topology", importer.Estimated)
+		im.wantNear("load", im.rate(), 48*5000)
+	}},
 	"cluster-setslot": {false, func(im *imported) {
 		im.wantDiagnostics(rule.Migration, "node-1 has answered 64,000 CLUSTER SETSLOT commands at 11 µs")
 		im.wantDiagnostics(rule.TopologyQueries)
