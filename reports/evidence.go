@@ -12,8 +12,8 @@ import (
 )
 
 // Caveats returns the lines that lead every answer about an imported scenario: a failed fit,
-// problems that the scenario does not reproduce, measured stalls, and the inputs that were not measured.
-// It returns nil if there are none.
+// problems that the scenario does not reproduce, measured stalls and keys, and the inputs that were not
+// measured. It returns nil if there are none.
 func Caveats(e *result.Evidence) (lines []doc.Line) {
 	if misfit := DescribeMisfit(e); misfit != "" {
 		lines = append(lines, line("BAD FIT", sentence("do not rely on this answer: "+misfit)))
@@ -23,6 +23,10 @@ func Caveats(e *result.Evidence) (lines []doc.Line) {
 	}
 	for _, stall := range e.Stalls {
 		lines = append(lines, line("MEASURED", sentence("on the real cluster, "+stall)))
+	}
+	for _, k := range e.Keys {
+		kind := strings.ReplaceAll(string(k.Rule), "-", " ")
+		lines = append(lines, line("MEASURED", sentence("the real cluster has a "+kind+": "+k.Message)))
 	}
 	var estimates []string
 	for _, in := range e.Inputs {

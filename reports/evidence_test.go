@@ -21,6 +21,8 @@ func TestEvidenceCaveats(t *testing.T) {
 			Nodes: []result.NodeFit{{Address: "db-1", CPU: 0.88, SimulatedCPU: 0.24}}},
 		"OBSERVED On the real cluster, but not simulated: a replica is down": {
 			Symptoms: []result.Symptom{{Message: "a replica is down"}}},
+		"MEASURED The real cluster has a big key: a is a set": {
+			Keys: []result.Symptom{{Rule: rule.BigKey, Message: "a is a set"}}},
 		"GUESS Unknown key skew: no source. This answer holds only if one key gets it": skew(nil, nil),
 
 		"UNKNOWN Key skew, but the answer is the same": skew(answers{meets}, answers{meets}),

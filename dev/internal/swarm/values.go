@@ -7,6 +7,7 @@ var Examples = map[string][]string{
 	"basis.guessed":              {`["cluster.replicas"]`},
 	"basis.inputs":               {`[{ name = "load", basis = "estimated", detail = "from one sample" }]`},
 	"basis.differences":          {`["The real nodes used more memory."]`},
+	"basis.keys":                 {`[{ rule = "big-key", message = "A set has 3,000,000 elements." }]`},
 	"basis.stalls":               {`["MSET blocks a node for 20 ms per call"]`},
 	"basis.symptoms":             {`[{ rule = "node-down", message = "One node was down." }]`},
 	"prices.machine":             {`"$0.206/h"`},

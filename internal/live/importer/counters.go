@@ -1,6 +1,7 @@
 package importer
 
 import (
+	"cmp"
 	"maps"
 	"math"
 	"slices"
@@ -218,8 +219,10 @@ func (d *Draft) assignSlowKey(c *call, reports []evidence.HotKey) {
 		offer(k.Name, k.Tool, math.Abs(k.Share-share) < share/4)
 	}
 	command, _ := wire.ParseCommand(c.Name)
+	example, _ := command.Example()
+	valueType := cmp.Or(example.Data, command.ValueType()) // The simulator lets HGETALL read any type.
 	for _, key := range slices.Sorted(maps.Keys(d.BigKeys)) {
-		offer(key, "redis-cli --bigkeys", d.isBig(key) && d.BigKeys[key].Type == command.ValueType())
+		offer(key, "redis-cli --bigkeys", d.isBig(key) && d.BigKeys[key].Type == valueType)
 	}
 	key := d.SlowLog[c.Name].Key
 	offer(key, "SLOWLOG", key != "")

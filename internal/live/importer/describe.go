@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"hotslot/internal/live/evidence"
+	"hotslot/internal/rule"
 	"hotslot/internal/text"
 	"hotslot/result"
 )
@@ -68,4 +69,10 @@ func FormatDuration(usec float64) string {
 // Diagnostics returns what the sources show about the real cluster, with acute problems first and
 // the hot key or slot last. A severity of [result.Warning] or more marks a problem that the
 // scenario does not reproduce. The messages have the real names of keys, and are for the terminal only.
-func (d *Draft) Diagnostics() []result.Diagnostic { return append(d.observe(d.realName), d.hotSpot()) }
+func (d *Draft) Diagnostics() []result.Diagnostic {
+	all := d.observe(false)
+	if len(d.hotSlots()) == 0 {
+		all = append(all, result.Diagnostic{Rule: rule.HotSlot, Message: d.describeNoHotSpot()})
+	}
+	return all
+}

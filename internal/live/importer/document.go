@@ -77,10 +77,15 @@ func (p *document) writeBasis(e result.Evidence) {
 			setList(p, "basis.inputs.cases.set", c.Set.Strings(), "")
 		}
 	}
-	for _, s := range e.Symptoms {
-		p.startTable("basis.symptoms").IsElement = true
-		p.set("basis.symptoms.rule", string(s.Rule), "")
-		p.set("basis.symptoms.message", s.Message, "")
+	p.writeSymptoms("basis.symptoms", e.Symptoms)
+	p.writeSymptoms("basis.keys", e.Keys)
+}
+
+func (p *document) writeSymptoms(table patch.Path, all []result.Symptom) {
+	for _, s := range all {
+		p.startTable(table).IsElement = true
+		p.set(table.Join("rule"), string(s.Rule), "")
+		p.set(table.Join("message"), s.Message, "")
 	}
 }
 

@@ -8,7 +8,6 @@ import (
 
 	"hotslot/internal/rule"
 	"hotslot/internal/text"
-	"hotslot/result"
 	"hotslot/sim/slots"
 	"hotslot/workloads/keypattern"
 )
@@ -113,38 +112,48 @@ func (d *Draft) hotSlots() []busySlot {
 	})
 }
 
-// hotSpot describes the hottest key or slot.
-func (d *Draft) hotSpot() result.Diagnostic {
-	cause, line := rule.HotSlot, "none: no slot gets 6% or more of all commands"
-	switch hot, keys := d.hotSlots(), d.AssessKeys(); {
-	case len(hot) > 0:
-		s := hot[0]
-		line = fmt.Sprintf("%d, on %s", s.slot, d.ownerLabel(s.slot))
-		if s.isOneKey && s.key != "" {
-			cause, line = rule.HotKey, d.realName(s.key)+" (slot "+line+")"
-		}
-		line += ": " + text.Percent(s.share) + " of all commands"
-		if len(d.Recordings) == 0 || d.lacksReplicaKeys { // Only a recording counts the calls of each key.
-			line += " (an estimate)"
-		}
-		if s.isOneKey && d.names.series[s.key] != "" {
-			line += "; its name and slot change with time"
-		}
-		if s.isWideTag() {
-			tag, _ := d.describeKeysOf(s)
-			line += ", for the hash tag " + tag
-		}
-		if len(hot) > 1 {
-			line += fmt.Sprintf("; %d slots get 6%% or more", len(hot))
-		}
-	case keys.Basis == Unknown:
-		line = "unknown. To find out, " + keys.Remedy
-	case !d.CoversAllPrimaries():
-		line = "none on the recorded primaries. To check the rest, " + collectMonitor
-	case d.lacksReplicaKeys:
-		line = "none found, but replicas also serve reads. To check those, " + collectReplicas
+// hotSpot describes the hottest key or slot, if there is one.
+func (d *Draft) hotSpot(o *observations) {
+	hot := d.hotSlots()
+	if len(hot) == 0 {
+		return
 	}
-	return result.Diagnostic{Rule: cause, Message: line}
+	s := hot[0]
+	cause, line := rule.HotSlot, fmt.Sprintf("%d, on %s", s.slot, d.ownerLabel(s.slot))
+	if s.isOneKey && s.key != "" {
+		cause, line = rule.HotKey, o.keyName(s.key)+" (slot "+line+")"
+	}
+	line += ": " + text.Percent(s.share) + " of all commands"
+	if len(d.Recordings) == 0 || d.lacksReplicaKeys { // Only a recording counts the calls of each key.
+		line += " (an estimate)"
+	}
+	if s.isOneKey && d.names.series[s.key] != "" {
+		line += "; its name and slot change with time"
+	}
+	if s.isWideTag() {
+		tag, standIn := d.describeKeysOf(s)
+		if o.isPublic {
+			tag = standIn
+		}
+		line += ", for the hash tag " + tag
+	}
+	if len(hot) > 1 {
+		line += fmt.Sprintf("; %d slots get 6%% or more", len(hot))
+	}
+	o.add(cause, fact, "%s", line)
+}
+
+// describeNoHotSpot says how certain it is that no slot is hot.
+func (d *Draft) describeNoHotSpot() string {
+	switch keys := d.AssessKeys(); {
+	case keys.Basis == Unknown:
+		return "unknown. To find out, " + keys.Remedy
+	case !d.CoversAllPrimaries():
+		return "none on the recorded primaries. To check the rest, " + collectMonitor
+	case d.lacksReplicaKeys:
+		return "none found, but replicas also serve reads. To check those, " + collectReplicas
+	}
+	return "none: no slot gets 6% or more of all commands"
 }
 
 // SlotRows returns a table of the ten busiest slots that get at least 1% of the commands, or nil if

@@ -89,6 +89,7 @@ func TestTimeBucketedKey(t *testing.T) {
 		t.Fatal(err)
 	}
 	d := NewDraft(e, Options{})
-	dumps.WantMatches(t, d.hotSpot().Message, `^hits:\* .* 50% of all commands; its name and slot change with time`)
+	dumps.WantMatches(t, d.Diagnostics()[0].Message,
+		`^hits:\* .* 50% of all commands; its name and slot change with time`)
 	dumps.WantMatches(t, d.String(), "!18000000")
 }

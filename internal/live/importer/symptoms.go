@@ -12,6 +12,7 @@ import (
 	"hotslot/internal/rule"
 	"hotslot/internal/text"
 	"hotslot/result"
+	"hotslot/sim/slots"
 	"hotslot/sim/wire"
 )
 
@@ -24,8 +25,17 @@ const (
 
 // observations collects readings from the real cluster. Each states what a source shows, and not why.
 type observations struct {
-	all     []result.Diagnostic
-	keyName func(key string) string // how messages refer to a key
+	all      []result.Diagnostic
+	keyName  func(key string) string // how messages refer to a key
+	isPublic bool                    // whether the messages are for the scenario, which must not have real names
+}
+
+// severityOf returns the severity of an observation, given whether the scenario reproduces it.
+func severityOf(isReproduced bool) result.Severity {
+	if isReproduced {
+		return fact
+	}
+	return notReproduced
 }
 
 func (o *observations) add(rule result.Rule, severity result.Severity, format string, args ...any) {
@@ -33,11 +43,14 @@ func (o *observations) add(rule result.Rule, severity result.Severity, format st
 }
 
 // observe returns what the sources show about the real cluster, with acute problems first.
-func (d *Draft) observe(keyName func(key string) string) []result.Diagnostic {
-	o := observations{keyName: keyName}
+func (d *Draft) observe(isPublic bool) []result.Diagnostic {
+	o := observations{keyName: d.realName, isPublic: isPublic}
+	if isPublic {
+		o.keyName = d.names.standIn
+	}
 	for _, observe := range []func(*observations){
 		d.outages, d.failures, d.throttling, d.blockingCommands, d.slowLogEntries, d.bigKeys, d.buffers, d.gauges,
-		d.rates, d.serverWork, d.extraWork, d.backlogs, d.hotKeys, d.peaks,
+		d.rates, d.serverWork, d.extraWork, d.backlogs, d.hotKeys, d.peaks, d.hotSpot,
 	} {
 		observe(&o)
 	}
@@ -202,10 +215,8 @@ func (d *Draft) blockingCommands(o *observations) {
 		if worst.Usec < minUsec && worst.Mean() < minStallUsec || listed == maxListed {
 			continue
 		}
-		severity, what := fact, evidence.FormatCommand(entry.Name)
-		if entry.Treatment != evidence.Simulated || worst.Calls < evidence.MinSlowRate {
-			severity = notReproduced
-		}
+		severity := severityOf(entry.Treatment == evidence.Simulated && worst.Calls >= evidence.MinSlowRate)
+		what := evidence.FormatCommand(entry.Name)
 		i := slices.IndexFunc(d.Workloads, func(w Workload) bool {
 			return slices.Contains(w.FullReads, entry.Name) && w.realKey != ""
 		})
@@ -260,7 +271,11 @@ func (d *Draft) bigKeys(o *observations) {
 		if k.Bytes > 0 || parts == nil {
 			parts = append(parts, text.Bytes.Short(k.Bytes))
 		}
-		o.add(rule.BigKey, fact, "%s is a %s of %s", o.keyName(key), k.Type, text.List(parts))
+		hasItsSize := func(w Workload) bool {
+			return w.realKey == key && (w.Elements > 0 || max(w.ValueSize, w.StoredSize) >= bigValueBytes)
+		}
+		severity := severityOf(slices.ContainsFunc(d.Workloads, hasItsSize))
+		o.add(rule.BigKey, severity, "%s is a %s of %s", o.keyName(key), k.Type, text.List(parts))
 	}
 	for _, w := range d.Workloads {
 		if w.realKey != "" && w.ValueSize >= bigValueBytes {
@@ -464,20 +479,39 @@ func (d *Draft) backlogs(o *observations) {
 
 // hotKeys lists the keys that a tool reports as busy, unless their share of the load is known.
 func (d *Draft) hotKeys(o *observations) {
-	var names []string
+	names, tools := map[result.Severity][]string{}, map[result.Severity]string{}
 	for _, k := range d.HotKeys {
 		isReported := slices.ContainsFunc(d.hotSlots(), func(s busySlot) bool { return s.isOneKey && s.key == k.Name })
 		if isReported && len(d.Recordings) > 0 {
 			continue
 		}
-		if k.Counter >= minHotCounter || d.IsLoadGuessed() && (k.Share >= hotShare || k.Rate >= evidence.MinCalls) {
-			names = append(names, o.keyName(k.Name))
+		severity := severityOf(d.hasLoadOf(k))
+		isBusy := k.Share >= hotShare || k.Rate >= evidence.MinCalls
+		if k.Counter >= minHotCounter || isBusy && severity == notReproduced {
+			names[severity], tools[severity] = append(names[severity], o.keyName(k.Name)), k.Tool
 		}
 	}
-	if names != nil {
-		o.add(rule.HotKey, fact, "%s shows high counts for %s: %s",
-			d.HotKeys[0].Tool, text.Plural(len(names), "key"), evidence.AbbreviateList(names))
+	for _, severity := range slices.Sorted(maps.Keys(names)) {
+		o.add(rule.HotKey, severity, "%s shows high counts for %s: %s",
+			tools[severity], text.Plural(len(names[severity]), "key"), evidence.AbbreviateList(names[severity]))
 	}
+}
+
+// hasLoadOf reports whether the scenario gives k the load that it has on the real cluster.
+func (d *Draft) hasLoadOf(k evidence.HotKey) bool {
+	owner := d.Owners()[slots.Of(k.Name)]
+	if d.IsLoadGuessed() || owner == slots.None {
+		return false
+	}
+	n := d.Primaries()[owner]
+	// An LFU counter shows no rate, so its key gets only load that the other primaries lack.
+	isListed := slices.ContainsFunc(d.Workloads, func(w Workload) bool {
+		return slices.Contains(w.Keys, d.names.standIns[k.Name])
+	})
+	if d.IsRecorded(n) {
+		return isListed || d.HasSufficientRecording()
+	}
+	return isListed || k.Counter == 0 && n.Load != nil
 }
 
 // peaks describes the highest peak in a recording that keeps its node busy, unless the scenario has bursts.

@@ -231,11 +231,14 @@ func (d *Draft) summarize() result.Evidence {
 				})
 		}
 	}
-	for _, o := range d.observe(d.names.standIn) {
-		if o.Severity >= notReproduced {
-			summary.Symptoms = append(summary.Symptoms, result.Symptom{Rule: o.Rule, Message: o.Message})
-		} else if o.Rule == rule.SlowCommand {
+	for _, o := range d.observe(true) {
+		switch symptom := (result.Symptom{Rule: o.Rule, Message: o.Message}); {
+		case o.Severity >= notReproduced:
+			summary.Symptoms = append(summary.Symptoms, symptom)
+		case o.Rule == rule.SlowCommand:
 			summary.Stalls = append(summary.Stalls, o.Message)
+		case o.Rule == rule.HotKey, o.Rule == rule.HotSlot, o.Rule == rule.BigKey:
+			summary.Keys = append(summary.Keys, symptom)
 		}
 	}
 	return summary

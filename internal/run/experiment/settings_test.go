@@ -30,7 +30,7 @@ var settingsOutsideRuns = []string{
 	"accept",                          // only comparisons use it
 	"basis.measured", "basis.guessed", // only the capacity review uses them
 	"basis.nodes", "basis.inputs", "basis.symptoms", "basis.differences", // only verdicts use them
-	"basis.stalls", "workload.NAME.basis_name", // likewise
+	"basis.keys", "basis.stalls", "workload.NAME.basis_name", // likewise
 	"workload.NAME.format", // a file either has this format or is rejected
 }
 

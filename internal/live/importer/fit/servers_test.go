@@ -195,8 +195,8 @@ func TestKeySizes(t *testing.T) {
 		"Biggest string found \"c\" has 2621472 bytes\n"
 	const bigkeys = "Biggest zset found \"a\" has 30000000 members\nBiggest string found \"c\" has 2200000 bytes\n"
 	for _, text := range []string{memkeys + bigkeys, bigkeys + memkeys} {
-		dumps.WantMatches(t, output(t, text, false), "a is a zset of 30,000,000 elements and 2.4 GB "+
-			"BIG KEY b is a ReJSON-RL of 9 MB BIG KEY c is a string of 2.2 MB")
+		dumps.WantMatches(t, output(t, text, false), "a is a zset of 30,000,000 elements and 2.4 GB[^:]* "+
+			"BIG KEY b is a ReJSON-RL of 9 MB[^:]* BIG KEY c is a string of 2.2 MB")
 	}
 }
 

@@ -73,6 +73,10 @@ var singleFiles = map[string]struct {
 		im.want("rates", im.OfferedRates(), map[string]float64{"get": 2500, "set": 500})
 		im.wantText("!skipped")
 	}},
+	"hot-and-big-key": {false, func(im *imported) {
+		im.want("symptoms", rulesOf(im.scenario.Basis.Symptoms), []result.Rule{rule.BigKey, rule.HotKey})
+		dumps.WantMatches(im.t, im.String(), "!banner|followers")
+	}},
 	"hotkeys-cold": {false, func(im *imported) {
 		im.want("keys", im.AssessKeys().Basis, importer.Unknown)
 		im.wantDiagnostics(rule.HotKey)

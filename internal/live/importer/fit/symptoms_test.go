@@ -77,6 +77,45 @@ func TestIdleAtOneMoment(t *testing.T) {
 	}
 }
 
+func rulesOf(all []result.Symptom) (rules []result.Rule) {
+	for _, s := range all {
+		rules = append(rules, s.Rule)
+	}
+	return rules
+}
+
+// A hot or big key is in the evidence of the scenario, either as one that it has or as a symptom.
+func TestKeysReachTheEvidence(t *testing.T) {
+	const (
+		counter = "hot key found with counter: 255\tkeyname: \"a\"\n"
+		share   = "all-commands-all-slots-us\n1000\nby-cpu-time-us\na\n500\n"
+		bigKey  = "Biggest hash found \"a\" has 50000 fields\n"
+	)
+	busy := dumps.BusyCache.Sample(6379, 90_000)
+	for _, tt := range []struct {
+		name         string
+		sources      []string
+		rule         result.Rule
+		isReproduced bool
+	}{
+		{"an LFU counter shows no rate", []string{busy, counter}, rule.HotKey, false},
+		{"a share of no load", []string{share}, rule.HotKey, false},
+		{"a share of a load", []string{busy, share}, rule.HotKey, true},
+		{"a big key without calls", []string{busy, bigKey}, rule.BigKey, false},
+		{"a big key that is read", []string{busy + "cmdstat_hgetall:calls=90000,usec=45000000\n", bigKey},
+			rule.BigKey, true},
+	} {
+		s, err := draftOf(t, tt.sources...).Scenario()
+		if err != nil {
+			t.Fatal(err)
+		}
+		keys, symptoms := rulesOf(s.Basis.Keys), rulesOf(s.Basis.Symptoms)
+		if slices.Contains(keys, tt.rule) != tt.isReproduced || slices.Contains(symptoms, tt.rule) == tt.isReproduced {
+			t.Errorf("%s: got the keys %v and the symptoms %v", tt.name, keys, symptoms)
+		}
+	}
+}
+
 // withoutCommandstats turns the output of INFO ALL into that of plain INFO.
 func withoutCommandstats(info string) string {
 	return regexp.MustCompile(`cmdstat_.*\n`).ReplaceAllString(info, "")
