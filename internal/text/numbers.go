@@ -72,6 +72,9 @@ func (u Unit) Mean(m result.Mean) string {
 	if !Finite(m.Mean) {
 		return Unknown
 	}
+	if u.isLongTime(m.Mean) {
+		return Span(m.Mean / 1e6)
+	}
 	last := u.lastDigit(m)
 	s := u.symbol(m, last)
 	return decimal(m.Mean, last, s.exponent) + s.text
@@ -82,6 +85,9 @@ func (u Unit) Mean(m result.Mean) string {
 func (u Unit) Interval(m result.Mean) string {
 	if m.N < 2 || !Finite(m.Mean) || !Finite(m.Low) || !Finite(m.High) {
 		return ""
+	}
+	if u.isLongTime(m.Mean) {
+		return "[" + Span(m.Low/1e6) + ", " + Span(m.High/1e6) + "]"
 	}
 	last := u.lastDigit(m)
 	s := u.symbol(m, last)
@@ -103,6 +109,9 @@ func (u Unit) Short(v float64) string {
 	}
 	return number + suffix
 }
+
+// isLongTime reports whether v is a time of at least 1,000 s, which is hard to read in seconds.
+func (u Unit) isLongTime(v float64) bool { return u[0] == Micros[0] && v >= 1e9 }
 
 // symbol returns the largest symbol that keeps the scaled value at or above 1, or else
 // the smallest. Zero has no symbol.

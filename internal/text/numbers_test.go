@@ -32,3 +32,11 @@ func TestCasesSharedWithPage(t *testing.T) {
 		}
 	}
 }
+
+func TestLongTimes(t *testing.T) {
+	for micros, want := range map[float64]string{1190e6: "20 minutes", 86_400e6: "24 hours"} {
+		if got := Micros.Short(micros); got != want {
+			t.Errorf("Micros.Short(%v) = %q, want %q", micros, got, want)
+		}
+	}
+}
