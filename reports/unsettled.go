@@ -28,10 +28,6 @@ func describeUnsettled(u *result.Unsettled) string {
 	case result.CachesTooLarge:
 		return "the local caches are too large to start full, so they miss too often. " +
 			"Simulate fewer client.processes with the same total load"
-	case result.KeysExpire:
-		return fmt.Sprintf("keys expire faster than they are written, so the hit ratio of %s falls to %s in the long "+
-			"run. Raise ttl or the writes, add an origin, or state prefill",
-			text.Percent(u.Early), text.Percent(u.Late))
 	case result.BuffersFill:
 		return fmt.Sprintf(`the write buffers start empty, and take %s to fill. `+remedy,
 			text.Seconds(u.UntilS), u.Warmup().Seconds())

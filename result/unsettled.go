@@ -23,9 +23,7 @@ type Unsettled struct {
 func (u *Unsettled) Warmup() time.Duration { return time.Duration(math.Ceil(2*u.UntilS)) * time.Second }
 
 // EndsWithWarmup reports whether a longer warm-up is the remedy.
-func (u *Unsettled) EndsWithWarmup() bool {
-	return u.Effect != CachesTooLarge && u.Effect != KeysExpire
-}
+func (u *Unsettled) EndsWithWarmup() bool { return u.Effect != CachesTooLarge }
 
 // A StartEffect is the way in which the start of a run shows.
 type StartEffect string
@@ -36,9 +34,6 @@ const (
 	ErrorsShift   StartEffect = "errors"  // failed operations per second
 	OriginShifts  StartEffect = "origin"  // reads from the database per second
 	CPUShifts     StartEffect = "cpu"     // utilization of the busiest main thread
-	// KeysExpire means that keys expire faster than they are written, however long that takes. Early and Late are
-	// the nodes' hit ratio in the run and in the long term.
-	KeysExpire StartEffect = "expiry"
 	// BuffersFill means that the write buffers start empty, and that the warm-up is shorter than their interval.
 	BuffersFill StartEffect = "buffers"
 	// QueuesFill means that job queues start empty, and that their backlog takes longer than the run to build up.

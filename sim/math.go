@@ -63,3 +63,11 @@ const (
 	ln2Hi = 6.93147180369123816490e-01
 	ln2Lo = 1.90821492927058770002e-10
 )
+
+// AtLeastOne returns the probability that a Poisson variable with the given mean is not 0.
+func AtLeastOne(mean float64) float64 {
+	if mean < 1e-6 { // The subtraction would lose most digits.
+		return mean
+	}
+	return 1 - Exp(-mean)
+}

@@ -1,5 +1,7 @@
 package workloads
 
+import "hotslot/sim"
+
 // A band is a number of keys that are about equally popular, and their share of the operations.
 type band struct{ keys, share float64 }
 
@@ -29,10 +31,10 @@ func (p Popularity) bands(count int) (all []band) {
 	return []band{{n, 1}}
 }
 
-// DistinctKeys estimates how many of count keys are used by the given number of operations.
+// DistinctKeys estimates how many of count keys are used by the given number of random operations.
 func (p Popularity) DistinctKeys(count int, operations float64) (keys float64) {
 	for _, b := range p.bands(count) {
-		keys += min(b.keys, float64(operations*b.share))
+		keys += float64(b.keys * sim.AtLeastOne(operations*b.share/b.keys))
 	}
 	return keys
 }

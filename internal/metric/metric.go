@@ -7,7 +7,11 @@ package metric
 import (
 	"cmp"
 	"slices"
+	"time"
 )
+
+// Horizon is the time since the start of a run over which memory is projected.
+const Horizon = 24 * time.Hour
 
 // An ID identifies a metric. It is encoded as the metric's name. The zero ID is no metric.
 //
@@ -36,9 +40,6 @@ type Info struct {
 
 	// HigherIsBetter says that an objective on the metric is a lower bound, and a decrease is a regression.
 	HigherIsBetter bool
-	// DependsOnExpiry says that the value changes once the initial keys have expired. An objective on the metric
-	// is then also measured in that state.
-	DependsOnExpiry bool
 	// Compare applies if the metric is one of the [Compared] ones.
 	Compare Comparison
 

@@ -737,12 +737,12 @@ var (
 
 	Misses = define(Info{
 		Name: "misses", Label: "reads of keys that do not exist",
-		Topic: AboutCaching, DependsOnExpiry: true,
+		Topic:       AboutCaching,
 		Description: "reads of keys that do not exist (keyspace_misses)",
 	})
 	HitRate = define(Info{
 		Name: "hit_rate", Label: "hit ratio",
-		Topic: AboutCaching, Unit: Share, HigherIsBetter: true, DependsOnExpiry: true, Compare: inPoints,
+		Topic: AboutCaching, Unit: Share, HigherIsBetter: true, Compare: inPoints,
 		Description: "hit ratio of the nodes: the share of key reads that find the key",
 	})
 	CacheHitRate = define(Info{
@@ -755,13 +755,14 @@ var (
 		Topic: AboutCaching, Selectors: byWorkload, HigherIsBetter: true,
 	})
 	CacheKeys = define(Info{
-		Name: "cache.keys", Label: "entries in all local caches at the end of the run",
-		Topic: AboutCaching,
+		Name: "cache.keys", Label: "entries in all local caches",
+		Topic:       AboutCaching,
+		Description: "entries at which the local caches settle, including expired ones that have not been replaced",
 	})
 	CacheBytes = define(Info{
 		Name: "cache.bytes", Label: "local cache size",
 		Topic: AboutCaching, Unit: Bytes, Compare: Comparison{Scale: coarse, Resolution: 1e6},
-		Description: "size of all local caches at the end of the run",
+		Description: "size at which the local caches of all processes settle",
 	})
 	RefusedRate = define(Info{
 		Name: "refused.rate", Label: "refused operations",
@@ -885,7 +886,8 @@ var (
 	MemoryMax = define(Info{
 		Name: "memory.max", Label: "memory of the fullest primary",
 		Topic: AboutMemory, Unit: Bytes, Common: true,
-		Description: "memory used for keys on the fullest primary at the end of the run; requires maxmemory",
+		Description: "memory used for keys on the fullest primary within 24 hours, as projected, or as measured at " +
+			"the end of a window; requires maxmemory",
 	})
 	MemoryUtilizationMax = define(Info{
 		Name: "memory.utilization.max", Label: "memory in use",
@@ -895,17 +897,17 @@ var (
 	MemoryTimeToFull = define(Info{
 		Name: "memory.time_to_full", Label: "time until memory is full",
 		Topic: AboutMemory, Unit: Micros, Span: WholeRun, HigherIsBetter: true,
-		Description: `time until the first node reaches maxmemory, extrapolated from the run; "never" if the data fits`,
+		Description: `time until data that cannot be evicted fills a primary, as projected; "never" if it fits`,
 	})
 	MemoryNeeded = define(Info{
 		Name: "memory.needed", Label: "memory needed",
 		Topic: AboutMemory, Unit: Share, Span: WholeRun, MayExceedWhole: true,
-		Description: "memory needed for the initial keys on the fullest primary, as a share of maxmemory; above " +
-			"100% they do not fit",
+		Description: "memory that the keys of the fullest primary need within 24 hours if none is evicted, as a " +
+			"share of maxmemory; above 100% they do not fit",
 	})
 	EvictedKeys = define(Info{
 		Name: "evicted_keys", Label: "evicted keys",
-		Topic: AboutKeys, DependsOnExpiry: true, Common: true, Compare: Comparison{Scale: coarse, Resolution: 100},
+		Topic: AboutKeys, Common: true, Compare: Comparison{Scale: coarse, Resolution: 100},
 	})
 	LFUCounterMax = define(Info{
 		Name: "lfu.counter.max", Label: "highest LFU access counter at the end of the run",

@@ -45,9 +45,10 @@ type shared struct {
 	file       *value // the file as written
 	root       *value // the file with the command-line overrides applied
 	catalog    catalog.Catalog
-	billing    Billing        // from the [prices] table
-	currency   string         // of the scenario's own prices, or "" if it has none
-	counts     map[*value]int // key count for each top-level total_size
+	billing    Billing                     // from the [prices] table
+	currency   string                      // of the scenario's own prices, or "" if it has none
+	counts     map[*value]int              // key count for each top-level total_size
+	ttls       map[string]sim.Distribution // of each top-level workload
 	standIns   standInCache
 
 	needsAllKeys bool // see [Abridgment.AllKeys]

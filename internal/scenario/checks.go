@@ -41,6 +41,11 @@ func (b *binder) check(tree *value, s *Settings) {
 	if !b.needsAllKeys {
 		s.sampleApplications()
 	}
+	for i := range s.Workloads {
+		if w := &s.Workloads[i]; b.needsAllKeys && !w.TTL.IsZero() {
+			w.Prefill = new(w.PrefillRatio())
+		}
+	}
 	b.checkWorkloads(tree, s)
 	b.checkEvents(tree, s)
 	b.checkSize(tree, s)

@@ -9,6 +9,7 @@ import (
 
 	"hotslot/result"
 	"hotslot/sim"
+	"hotslot/sim/cluster"
 	"hotslot/sim/wire"
 	"hotslot/workloads"
 )
@@ -193,11 +194,110 @@ func (s *Settings) busiest(group []*Workload, rate func(keyTraffic) float64) *Wo
 	})
 }
 
+// KeySet describes the keys that the workloads of group have in common, except for their numbers.
+func (s *Settings) KeySet(group []*Workload) cluster.KeySet {
+	first := group[0]
+	set := cluster.KeySet{Stated: first.PrefillRatio()}
+	set.Weight = 1
+	if first.Sample > 0 {
+		set.Weight = float64(first.Count) / float64(first.Sample)
+	}
+	var hasPrefill, hasSize, hasUnknownWrites bool
+	for _, w := range group {
+		writes := slices.ContainsFunc(w.Executed(), wire.Command.Writes)
+		isJob := !w.Every.IsZero()
+		if w.Prefill != nil && !hasPrefill {
+			set.Stated, hasPrefill = *w.Prefill, true
+		}
+		hasSize = hasSize || w.TotalSize > 0 || w.BasisName != ""
+		isRecorded := w.Recording != nil || s.ApplicationOf(w.Name) != nil
+		hasUnknownWrites = hasUnknownWrites || writes && isJob || isRecorded || w.Polls()
+		set.Expires = set.Expires || !w.TTL.IsZero()
+		set.IsSequential = set.IsSequential || writes && (isJob || w.Popularity.Kind == "sequential")
+		set.HasWeightedTags = set.HasWeightedTags || len(w.TagWeights) > 0
+	}
+	t := s.trafficOf(group...)
+	if t.maxLength > 0 {
+		full := *s.busiest(group, func(t keyTraffic) float64 { return t.creates })
+		full.Elements = t.maxLength
+		set.MaxBytes = s.bytesPerKey(&full)
+	}
+	isCached := s.Origin.Enabled() && first.Kind != workloads.KindCounter
+	switch {
+	case hasPrefill || first.Resizes():
+	case isCached:
+		set.Settles = s.Origin.Warm == nil && s.Origin.FillTime == 0
+	default:
+		set.Settles = set.Expires && !hasSize && !hasUnknownWrites
+	}
+	set.Expires = set.Expires || isCached && !s.Origin.TTL.IsZero()
+	if set.Settles && !hasSize {
+		set.Stated = 0
+	}
+	set.Stated = min(1, set.Stated*s.effectOfTTLs(group))
+	return set
+}
+
+// effectOfTTLs returns the factor by which the strategy's TTLs change the keys that the writes of group keep alive.
+func (s *Settings) effectOfTTLs(group []*Workload) float64 {
+	if !slices.ContainsFunc(group, func(w *Workload) bool { return w.TTL != w.FormerTTL }) {
+		return 1
+	}
+	var former []*Workload
+	for _, w := range group {
+		earlier := *w
+		earlier.TTL = w.FormerTTL
+		former = append(former, &earlier)
+	}
+	before, _ := s.writtenKeys(former)
+	after, _ := s.writtenKeys(group)
+	if before == 0 {
+		return 1
+	}
+	return after / before
+}
+
+// countOf returns the number of keys that w can use, whether or not they are sampled.
+func countOf(w Workload) int {
+	if w.Recording != nil {
+		return len(w.Recording.Names())
+	}
+	w.Sample = 0
+	return w.StoredKeys()
+}
+
+// writtenKeys estimates how many keys the writes of group keep alive, and the share of the writes that leave no TTL.
+// It is the arithmetic of [cache.Turnover] for the mean TTL and the popularity of the busiest writer.
+func (s *Settings) writtenKeys(group []*Workload) (keys, persistent float64) {
+	t, count := s.trafficOf(group...), countOf(*group[0])
+	hasTTL := slices.ContainsFunc(group, func(w *Workload) bool { return !w.TTL.IsZero() })
+	switch {
+	case !hasTTL || t.creates > 0 && !t.setsTTL:
+		persistent = 1
+	case t.overwrites > t.expires:
+		persistent = (t.overwrites - t.expires) / t.creates
+	}
+	if t.creates == 0 {
+		return 0, persistent
+	}
+	live := 0.0
+	if t.timed > 0 {
+		writer := s.busiest(group, func(t keyTraffic) float64 { return t.creates })
+		isSequential := !writer.Every.IsZero() || writer.Popularity.Kind == "sequential"
+		operations := (t.creates + t.deletes) * t.keySeconds / t.timed
+		live = min(float64(count), operations)
+		if !isSequential {
+			live = writer.Popularity.DistinctKeys(count, operations)
+		}
+	}
+	keys = float64(persistent*float64(count)) + float64((1-persistent)*live)
+	return keys * t.creates / (t.creates + t.deletes), persistent
+}
+
 // sharedKeyspace describes the keys that the workloads of group have in common. The first decides what they hold at
 // the start. The sizes and TTLs of written keys are those of the writers, weighted by their rates.
 func (s *Settings) sharedKeyspace(group []*Workload) result.Keyspace {
 	first, t := *group[0], s.trafficOf(group...)
-	writer := s.busiest(group, func(t keyTraffic) float64 { return t.creates })
 	reader := s.busiest(group, func(t keyTraffic) float64 { return t.reads })
 	ttls := map[string]float64{}
 	for _, w := range group {
@@ -212,27 +312,13 @@ func (s *Settings) sharedKeyspace(group []*Workload) result.Keyspace {
 	if t.timed > 0 {
 		first.TTL = sim.Constant(time.Duration(math.Round(t.keySeconds / t.timed * float64(time.Second))))
 	}
-	first.Sample = 0
-	count, ttl := first.StoredKeys(), first.TTL.Mean().Seconds()
-	if first.Recording != nil {
-		count = len(first.Recording.Names())
+	count, ttl := countOf(first), first.TTL.Mean().Seconds()
+	written, persistent := s.writtenKeys(group)
+	set := s.KeySet(group)
+	if set.Settles && (t.creates == 0 || s.Origin.Enabled()) { // The writes do not show how many keys exist.
+		set.Stated = 1
 	}
-	persistent := 0.0
-	switch {
-	case ttl == 0 || t.creates > 0 && !t.setsTTL:
-		persistent = 1
-	case t.overwrites > t.expires:
-		persistent = (t.overwrites - t.expires) / t.creates
-	}
-	written := 0.0
-	if t.creates > 0 {
-		written = float64(count) * t.creates / (t.creates + t.deletes)
-	}
-	isSetByTTL := false
-	if live := writer.Popularity.DistinctKeys(count, t.creates*ttl); persistent < 1 && live < written {
-		written, isSetByTTL = live, live > 0.9*t.creates*ttl
-	}
-	k := s.keyspace(&first, max(written, float64(count)*first.PrefillRatio()), persistent < 1)
+	k := s.keyspace(&first, max(written, float64(count)*set.Stated), persistent < 1)
 	if written > 0 {
 		k.Bytes = float64((k.Keys-written)*s.bytesPerKey(&first)) + written*t.bytes/t.creates
 	}
@@ -240,7 +326,7 @@ func (s *Settings) sharedKeyspace(group []*Workload) result.Keyspace {
 	k.Pattern, k.Workload = cmp.Or(first.KeyPattern, cmp.Or(first.KeyList...), first.File), first.Name
 	k.Reads, k.Writes, k.Persistent, k.MaxLength = t.reads, t.creates, persistent, t.maxLength
 	k.Grows = t.adds && !t.removes && t.maxLength == 0
-	if isSetByTTL && k.Keys == written {
+	if persistent == 0 && k.Keys == written && written > 0.9*t.creates*ttl {
 		k.NewKeys = t.creates
 	}
 	switch {

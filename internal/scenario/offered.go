@@ -48,6 +48,28 @@ func (s *Settings) InitialRate(w *Workload) float64 {
 	return w.InitialRate()
 }
 
+// SustainedRate returns the rate in ops/s at which w fills memory. That is the higher of its first and last rates,
+// or its highest mean over the length of its TTL.
+func (s *Settings) SustainedRate(w *Workload) float64 {
+	ttl := w.TTL.Mean().Seconds()
+	switch {
+	case w.IsClosedLoop() || w.Recording != nil:
+		return s.InitialRate(w)
+	case !w.Every.IsZero() && ttl > 0:
+		return float64(w.OpsPerBurst()) * math.Ceil(ttl/w.Every.Mean().Seconds()) / ttl
+	case !w.Every.IsZero():
+		return w.MeanBurstRate()
+	}
+	steady := w.Spec
+	steady.Rate, steady.Steps = w.rateAt(math.MaxInt64), nil
+	for i := 0; i < len(w.Steps) && ttl > 0; i++ {
+		from, to := w.Steps[i].At, w.Steps[i].At+w.TTL.Mean()
+		operations := float64(w.meanRateUntil(to)*to.Seconds()) - float64(w.meanRateUntil(from)*from.Seconds())
+		steady.Rate = max(steady.Rate, operations/ttl)
+	}
+	return max(w.InitialRate(), steady.InitialRate())
+}
+
 // IsUsualJob reports whether w is a periodic workload that has run recently when the run begins. Libraries keep
 // idle connections for a minute or more, so the pools are ready for it.
 func (w *Workload) IsUsualJob() bool {
@@ -151,8 +173,9 @@ func (w *Workload) rateAt(at time.Duration) float64 {
 }
 
 // meanRate returns the mean rate of w over the whole run in ops/s, including its steps or its ramp.
-func (s *Settings) meanRate(w *Workload) float64 {
-	end := s.runTime()
+func (s *Settings) meanRate(w *Workload) float64 { return w.meanRateUntil(s.runTime()) }
+
+func (w *Workload) meanRateUntil(end time.Duration) float64 {
 	mean, rate := w.Rate, w.Rate
 	if end <= 0 {
 		return mean

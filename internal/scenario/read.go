@@ -297,6 +297,7 @@ func (l *loader) strategies() {
 	}
 	l.checkEmptyValues(base)
 	l.countKeysOf(base)
+	l.readTTLs(base)
 	l.declare(patches.table().keys)
 	l.scenario.tables, l.scenario.overrides = patches, l.overrides
 	if l.scenario.input.variant.Name != "" {
@@ -455,6 +456,10 @@ func (b *binder) settings(tree *value) Settings {
 	b.applyPortions(tree.at("workload"), &s)
 	for i := range s.Workloads {
 		w := &s.Workloads[i]
+		w.FormerTTL = w.TTL
+		if ttl, ok := b.ttls[w.Name]; ok && !b.needsAllKeys {
+			w.FormerTTL = ttl
+		}
 		// A queue acknowledges every write before it is sent, so none can wait for a backup.
 		if grids[s.Cluster.Kind].syncs && w.QueueRate == 0 && !tree.has("workload."+w.Name+".wait_replicas") {
 			w.WaitReplicas = s.Cluster.Replicas.Max()

@@ -87,10 +87,12 @@ type Workload struct {
 
 	IsAdded    bool // a strategy defines the workload, which the shared settings do not have
 	IsUnpaired bool // the other version in a comparison does not have the workload
+	// FormerTTL is the TTL in the shared settings, with which the data that exists today was written.
+	FormerTTL sim.Distribution
 
 	// The loader has already applied Slots to the names of the keys, and BasisName to the paths in [Basis].
 	Slots     []int  `toml:"slots" range:"0 to 16383" about:"slot of each key or hash tag; a name gets a suffix to hash there, unless a strategy sets other keys"`
-	BasisName string `toml:"basis_name" about:"name of this workload in the paths of [basis], so that its table can be renamed"`
+	BasisName string `toml:"basis_name" about:"name of an imported workload in the paths of [basis], so that its table can be renamed; its keys count as today's data"`
 
 	ReadFrom client.ReadFrom `toml:"read_from" takes:"client" choices:"primary, replica, any, nearest, nearest-replica, az-affinity, az-affinity-replicas-and-primary" about:"overrides client.read_from for this workload"`
 	Cache    *cache.Config   `toml:"cache" about:"a local cache for this workload only, such as { entries = 500, ttl = \"100ms\" }; replaces all of client.cache"`
@@ -100,7 +102,7 @@ type Workload struct {
 	ChunkFirst *bool        `toml:"chunk_first" about:"overrides client.chunk_first for this workload"`
 	ThenExpire bool         `toml:"then_expire" about:"follow each MSET with an EXPIRE for every key"`
 
-	Prefill *float64 `toml:"prefill" unit:"share" range:"0 to 1" about:"fraction of the workload's keys that exist at the start; all by default"`
+	Prefill *float64 `toml:"prefill" unit:"share" range:"0 to 1" about:"fraction of the workload's keys that exist at the start; by default all, or those with a TTL that the writes keep alive"`
 
 	WaitReplicas  int           `toml:"wait_replicas" range:"0 to 10" upstream:"WAIT" about:"number of replicas that must acknowledge each write"`
 	FlushInterval time.Duration `toml:"flush_interval" about:"add up INCR, INCRBY, HINCRBY, ZINCRBY or PFADD in each client process, and send the totals at this interval"`

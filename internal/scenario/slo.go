@@ -1,7 +1,9 @@
 package scenario
 
 import (
+	"fmt"
 	"slices"
+	"strings"
 
 	"hotslot/internal/metric"
 	"hotslot/internal/scenario/threshold"
@@ -109,6 +111,7 @@ func defaultSLO(s *Settings, strategy string) (all []threshold.Threshold) {
 	hasFault := slices.ContainsFunc(s.Events, func(e fault.Event) bool { return e.Do.Has(fault.Fault) })
 	buffersWrites := slices.ContainsFunc(s.Workloads, func(w Workload) bool { return w.BuffersWrites() })
 	cannotEvict := s.Node.Maxmemory > 0 && s.Node.MaxmemoryPolicy == "noeviction"
+	mayRejectWrites := s.Node.Maxmemory > 0 && !strings.HasPrefix(s.Node.MaxmemoryPolicy, "allkeys-")
 	keepsLists := slices.ContainsFunc(s.Workloads, func(w Workload) bool {
 		return w.Purpose != workloads.PurposeCache && (w.Resizes() || w.Consumers > 0)
 	})
@@ -135,7 +138,7 @@ func defaultSLO(s *Settings, strategy string) (all []threshold.Threshold) {
 	}
 
 	add(cannotEvict || s.Node.Maxmemory > 0 && !s.ExtraDataFits(), metric.MemoryNeeded, "<= 100%")
-	add(cannotEvict, metric.MemoryTimeToFull, "> 24h")
+	add(mayRejectWrites, metric.MemoryTimeToFull, fmt.Sprintf("> %gh", metric.Horizon.Hours()))
 	add(hasLoad, metric.ErrorsRate, when+"< 0.1%")
 	add(isOpenLoop, metric.Overloaded, "== 0")
 	add(hasLoad, metric.P99, when+"< 1s")

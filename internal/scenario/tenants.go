@@ -8,6 +8,7 @@ import (
 
 	"hotslot/internal/scenario/schema"
 	"hotslot/internal/text"
+	"hotslot/sim"
 	"hotslot/sim/cluster"
 	"hotslot/sim/fault"
 	"hotslot/sim/keyspace"
@@ -156,6 +157,20 @@ func (l *loader) countKeysOf(base *value) {
 		}
 	}
 	l.counts = counts
+}
+
+// readTTLs records the TTLs in the top-level settings. Errors are left for the strategies to report.
+func (l *loader) readTTLs(base *value) {
+	b := binder{shared: l.shared}
+	all := b.inheritWorkloads(dropResets(base)).at("workload")
+	l.ttls = map[string]sim.Distribution{}
+	for _, name := range all.table().keys {
+		var w Workload
+		if t := all.get(name); t.has("ttl") {
+			b.table(t.filter(func(key string) bool { return key == "ttl" }), &w, "")
+		}
+		l.ttls[name] = w.TTL
+	}
 }
 
 // maxCount is the upper limit of a workload's count.

@@ -157,8 +157,8 @@ func (h *harness) check(t *testing.T, want ...string) {
 	if !slices.Equal(h.log, want) {
 		t.Errorf("got  %q\nwant %q", h.log, want)
 	}
-	if len(h.copies) != h.CachedEntries() {
-		t.Errorf("%d copies are held for %d cache entries", len(h.copies), h.CachedEntries())
+	if len(h.copies) != h.cachedEntries() {
+		t.Errorf("%d copies are held for %d cache entries", len(h.copies), h.cachedEntries())
 	}
 	h.EachPending(func(_ *clientstats.Recorder, start sim.Time) { t.Errorf("the read at %v never finished", start) })
 }
@@ -184,8 +184,8 @@ func TestWarmCacheAndSwitch(t *testing.T) {
 	h.SetEnabled(FeatureCache, false)
 	h.do(2*ms, wire.GET, 1)
 	h.check(t, "1ms op0 OK", "2ms GET 1", "3ms op1 OK")
-	if h.CachedEntries() != 0 {
-		t.Errorf("%d entries are cached while the cache is off", h.CachedEntries())
+	if h.cachedEntries() != 0 {
+		t.Errorf("%d entries are cached while the cache is off", h.cachedEntries())
 	}
 }
 
@@ -313,4 +313,9 @@ func TestFlushIDsAreIndependent(t *testing.T) {
 	if alone, busy := flush(7), flush(8, 7); busy[1] != alone[0] || busy[0] == busy[1] {
 		t.Errorf("IDs for keys 8, 7 = %v, want distinct IDs that end with %d", busy, alone[0])
 	}
+}
+
+func (l *Layer) cachedEntries() (n int) {
+	l.EachCached(func(int, wire.Key) { n++ })
+	return n
 }

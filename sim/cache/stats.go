@@ -8,12 +8,6 @@ import (
 	"hotslot/sim/wire"
 )
 
-// CachedEntries returns the total number of entries in all local caches.
-func (l *Layer) CachedEntries() (n int) {
-	l.EachCached(func(int, wire.Key) { n++ })
-	return n
-}
-
 // EachCached calls f for every entry in every local cache.
 func (l *Layer) EachCached(f func(process int, key wire.Key)) {
 	if l == nil {

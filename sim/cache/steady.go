@@ -69,13 +69,7 @@ func classify(reads, writes []float64, processes int, tracks bool) (classes []*k
 }
 
 // chanceWithin returns the probability that a Poisson process has an arrival within the given seconds.
-func chanceWithin(rate, seconds float64) float64 {
-	x := float64(rate * seconds)
-	if x < 1e-6 { // The subtraction would lose most digits.
-		return x
-	}
-	return 1 - sim.Exp(-x)
-}
+func chanceWithin(rate, seconds float64) float64 { return sim.AtLeastOne(float64(rate * seconds)) }
 
 // stay returns the mean seconds until a value expires or is interrupted, which happens at the given rate per
 // second. A ttl of 0 means no expiry.
@@ -234,6 +228,50 @@ func (l *Layer) FillSteady(rates KeyRates, missing []wire.Key) (extraMisses floa
 	return extraMisses
 }
 
+// A Size is that of the local caches of all processes.
+type Size struct{ Entries, Bytes float64 }
+
+// Sizes returns the size of the local caches now, and the size at which they settle with the given rates, which may
+// be nil. An expired entry stays until it is replaced, so the TTL does not matter. The missing keys do not exist
+// unless they are written.
+func (l *Layer) Sizes(rates KeyRates, missing []wire.Key, sizeOf func(wire.Key) int64) (now, steady Size) {
+	l.EachCached(func(_ int, key wire.Key) {
+		now.Entries++
+		now.Bytes += float64(sizeOf(key))
+	})
+	if l == nil || l.disabled[FeatureCache] || rates == nil {
+		return now, now
+	}
+	for _, c := range l.locals {
+		if c.stores == nil {
+			continue
+		}
+		cfg := *c.cfg
+		cfg.TTL = sim.Distribution{}
+		usage := Usage{Processes: l.env.Processes, Rates: rates, Missing: neverWritten(missing, rates),
+			Serves: func(workload int) bool { return l.byWorkload[workload] == c }}
+		for _, class := range cfg.steadyClasses(usage) {
+			copies := float64(class.cached * float64(l.env.Processes))
+			for _, key := range class.keys {
+				steady.Entries += copies
+				steady.Bytes += float64(copies * float64(sizeOf(key)))
+			}
+		}
+	}
+	return now, Size{max(now.Entries, math.Round(steady.Entries)), max(now.Bytes, math.Round(steady.Bytes))}
+}
+
+// neverWritten returns those of the keys that no command creates.
+func neverWritten(keys []wire.Key, rates KeyRates) []wire.Key {
+	if len(keys) == 0 {
+		return nil
+	}
+	writes := rates(func(_ int, c wire.Command) bool { return c.Creates() })
+	return slices.DeleteFunc(slices.Clone(keys), func(key wire.Key) bool {
+		return int(key) >= len(writes) || writes[key] > 0 // Only clients outside the simulation use keys without rates.
+	})
+}
+
 // A steadyEntry is an entry that a cache holds at the start of a run.
 type steadyEntry struct {
 	key     wire.Key
@@ -309,51 +347,4 @@ func (h entryHistory) draw(class *keyClass, key wire.Key, draw uint64) steadyEnt
 		}
 	}
 	return e
-}
-
-// A History describes how the keys of a cluster were used before the run began.
-type History struct {
-	Rates KeyRates                         // of the commands that reach the nodes
-	TTLs  [wire.MaxWorkloads]time.Duration // mean TTL that each workload writes, or 0
-	// Origin supplies the values that reads miss, and the TTL of those and of SET. It may be disabled.
-	Origin *Origin
-}
-
-// Settle turns expiry, in which every key has a random part of the origin's TTL left, into the state after a long
-// time. Keys that would have expired get 0, and those whose last write had a TTL of its own get their time in
-// written. Keys that nothing is known to create do not change, and neither do those for which isStated is true.
-func (h *History) Settle(expiry, written []sim.Time, isStated func(wire.Key) bool, draws sim.Stream) {
-	hasOwnTTL := func(workload int, c wire.Command) bool {
-		return h.TTLs[workload] > 0 && c.SetsTTL() && (c != wire.SET || !h.Origin.Enabled())
-	}
-	interruptions := h.Rates(func(w int, c wire.Command) bool {
-		return c.Overwrites() || c.Deletes() || hasOwnTTL(w, c)
-	})
-	// By Little's law, the share of the time in a state is the rate at which it begins times the mean stay.
-	own := make([]float64, len(expiry))
-	for workload, ttl := range h.TTLs {
-		if ttl == 0 {
-			continue
-		}
-		for key, rate := range h.Rates(func(w int, c wire.Command) bool { return w == workload && hasOwnTTL(w, c) }) {
-			own[key] += float64(rate * stay(interruptions[key], ttl))
-		}
-	}
-	sets := h.Rates(func(w int, c wire.Command) bool { return c.Overwrites() && !hasOwnTTL(w, c) })
-	fills := h.Rates(func(_ int, c wire.Command) bool {
-		return c.GetsStrings() && h.Origin.Enabled() || c.Creates() && !c.Overwrites()
-	})
-	for key := range expiry {
-		if own[key]+sets[key]+fills[key] == 0 || isStated(wire.Key(key)) {
-			continue
-		}
-		seconds := stay(interruptions[key], h.Origin.TTL.Mean())
-		absent := (1 - own[key] - float64(sets[key]*seconds)) / (1 + float64(fills[key]*seconds))
-		switch draw := fraction(draws.At(uint64(key))); {
-		case draw < absent:
-			expiry[key] = 0
-		case draw < absent+own[key] && written != nil:
-			expiry[key] = written[key]
-		}
-	}
 }

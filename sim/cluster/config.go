@@ -49,11 +49,11 @@ type Config struct {
 	// LoadRisesAt, if not nil, is the first time at which the workloads do more than they did before the run.
 	LoadRisesAt *sim.Time
 	PoolSizes   []int32 // see [client.Client.RecallPoolSizes]; may be nil
-	// Prefilled holds the ranges of keys, as first and end, of which only Keys.Missing are absent at the start.
-	Prefilled [][2]wire.Key
-	WriteTTLs [wire.MaxWorkloads]time.Duration // mean TTL that each workload writes, or 0
-	// Drained leaves out the keys that would have expired before the run, even if there is no Origin.
-	Drained bool
+	// KeySets divides the keys, in order. It requires KeyRates and SustainedRates, and may be nil.
+	KeySets []KeySet
+	// SustainedRates describes the heaviest traffic that lasts, from which memory is projected.
+	SustainedRates cache.KeyRates
+	WriteTTLs      [wire.MaxWorkloads]sim.Distribution // that each workload writes
 
 	// Gossip enables the nodes' timers and the cluster bus. Failover and slot migration
 	// require it.
@@ -84,32 +84,6 @@ func (c *Config) cloneListSizes() {
 			c.Keys.Elements[key], c.Keys.Values[key] = 0, 0
 		}
 	}
-}
-
-// expireAt returns the initial expiration time of each key, with 0 for missing keys. It
-// returns nil if no initial key expires. The caller must not modify the result.
-func (c *Config) expireAt() []sim.Time {
-	if !c.Origin.Enabled() && !c.Drained && len(c.Keys.Missing) == 0 {
-		return c.Keys.ExpireAt
-	}
-	at := slices.Clone(c.Keys.ExpireAt)
-	if c.Origin.Enabled() {
-		at = c.Origin.InitialExpiry(c.Seed, c.Keys.Count)
-	}
-	if c.Origin.Enabled() && c.Origin.Warm == nil && c.Origin.FillTime == 0 || c.Drained {
-		c.settle(at)
-	}
-	if c.Origin.Enabled() {
-		for _, key := range c.Keys.Permanent {
-			at[key] = sim.Never
-		}
-	}
-	if at != nil {
-		for _, key := range c.Keys.Missing {
-			at[key] = 0
-		}
-	}
-	return at
 }
 
 // usesLocalCache reports whether the run needs the clients' caching layer, because it has

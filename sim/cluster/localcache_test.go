@@ -163,7 +163,7 @@ func TestRandomCacheConfigs(t *testing.T) {
 			t.Errorf("seed %d: two runs differ", seed)
 		}
 		open := randomBatchSize * (a.Recorders[0].InFlight() + a.Recorders[0].Late)
-		kept, cached := a.History.LiveCopies(), a.Client.LocalCache.CachedEntries()
+		kept, cached := a.History.LiveCopies(), cachedEntries(a.Client)
 		if kept < cached || uint64(kept) > uint64(cached)+open {
 			t.Errorf("seed %d: history tracks %d values for %d cache entries and %d pending operations", seed, kept,
 				cached, open)
@@ -281,7 +281,12 @@ func TestTrackingTableIsBounded(t *testing.T) {
 		sum += pairs
 	}
 	// The counts differ by the 30 or so reads and invalidations in flight.
-	if cached := cl.Client.LocalCache.CachedEntries(); cached < sum-40 || cached > sum+40 {
+	if cached := cachedEntries(cl.Client); cached < sum-40 || cached > sum+40 {
 		t.Errorf("%d entries are cached and %d are tracked, want a difference of at most 40", cached, sum)
 	}
+}
+
+func cachedEntries(c *client.Client) (n int) {
+	c.LocalCache.EachCached(func(int, wire.Key) { n++ })
+	return n
 }

@@ -192,7 +192,7 @@ func TestRandomProxyConfigs(t *testing.T) {
 			t.Errorf("seed %d: two runs differ", seed)
 		}
 		open := randomBatchSize * (a.Recorders[0].InFlight() + a.Recorders[0].Late)
-		cached := a.Client.LocalCache.CachedEntries() + a.Caller.LocalCache.CachedEntries()
+		cached := cachedEntries(a.Client) + cachedEntries(a.Caller)
 		if kept := a.History.LiveCopies(); kept < cached || uint64(kept) > uint64(cached)+2*open {
 			t.Errorf("seed %d: history tracks %d values for %d cache entries and %d pending operations",
 				seed, kept, cached,

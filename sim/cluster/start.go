@@ -8,10 +8,11 @@ import (
 	"hotslot/sim"
 	"hotslot/sim/cache"
 	"hotslot/sim/client"
+	"hotslot/sim/keyspace"
 	"hotslot/sim/wire"
 )
 
-// This file derives the initial contents of the caches from [Config.KeyRates].
+// This file derives the initial keys of the nodes and the caches from [Config.KeyRates].
 
 // cacheOf returns the settings of the local cache that the workload with the given number reads through.
 func (c *Config) cacheOf(workload int) *cache.Config {
@@ -46,16 +47,65 @@ func (c *Config) ratesAtNodes() cache.KeyRates {
 		Serves: func(int) bool { return true }})
 }
 
-// settle changes the initial expiration times to those after a long time with c.KeyRates.
-func (c *Config) settle(expiry []sim.Time) {
-	if c.KeyRates == nil {
+// turnover classifies the keys in the given ranges by the part of the given rates that reaches the nodes.
+func (c Config) turnover(rates cache.KeyRates, ranges []*cache.KeyRange) *cache.Turnover {
+	c.KeyRates = rates
+	history := cache.History{Rates: c.ratesAtNodes(), TTLs: c.WriteTTLs, Origin: &c.Origin}
+	return history.Turnover(ranges)
+}
+
+// setInitialExpiry completes c.Keys.ExpireAt, which then has 0 for each missing key, unless no key expires.
+func (c *Config) setInitialExpiry() {
+	k := &c.Keys
+	if c.Origin.Enabled() {
+		k.ExpireAt = c.Origin.InitialExpiry(c.Seed, k.Count)
+		for _, key := range k.Permanent {
+			k.ExpireAt[key] = sim.Never
+		}
+	} else {
+		k.ExpireAt = slices.Clone(k.ExpireAt)
+	}
+	if k.ExpireAt == nil {
 		return
 	}
-	isPrefilled := func(key wire.Key) bool {
-		return slices.ContainsFunc(c.Prefilled, func(keys [2]wire.Key) bool { return keys[0] <= key && key < keys[1] })
+	c.settle()
+	for _, key := range k.Missing {
+		k.ExpireAt[key] = 0
 	}
-	history := cache.History{Rates: c.ratesAtNodes(), TTLs: c.WriteTTLs, Origin: &c.Origin}
-	history.Settle(expiry, c.Keys.ExpireAt, isPrefilled, sim.NewStream(c.Seed, "origin/held"))
+}
+
+// settle leaves only the keys that c.KeyRates keep alive in the sets that ask for it. The keys of a set that
+// nothing is known to write all count as stated.
+func (c *Config) settle() {
+	k := &c.Keys
+	c.KeySets, k.Samples, k.Missing = slices.Clone(c.KeySets), slices.Clone(k.Samples), slices.Clip(k.Missing)
+	var ranges []*cache.KeyRange
+	for i := range c.KeySets {
+		if c.KeySets[i].Settles {
+			ranges = append(ranges, &c.KeySets[i].KeyRange)
+		}
+	}
+	if ranges == nil {
+		return
+	}
+	turnover := c.turnover(c.KeyRates, ranges)
+	for i := range c.KeySets {
+		set := &c.KeySets[i]
+		if !set.Settles {
+			continue
+		}
+		simulated, all, _ := turnover.Alive(&set.KeyRange)
+		if all == 0 {
+			set.Stated = 1
+			continue
+		}
+		missing := turnover.Settle(&set.KeyRange, k.ExpireAt, sim.NewStream(c.Seed, "origin/held"))
+		k.Missing = append(k.Missing, missing...)
+		// The keys of a sample are written more often than real ones, so more of them exist.
+		if j := slices.IndexFunc(k.Samples, func(s keyspace.Sample) bool { return s.First == set.First }); j >= 0 {
+			k.Samples[j].Weight = all / simulated
+		}
+	}
 }
 
 // retainingRates returns, for each key, the rate of the commands that keep it in a full node, or nil if there are
@@ -72,6 +122,14 @@ func (c *Config) retainingRates() []float64 {
 	})
 }
 
+// uncacheable returns the keys for which a read finds no value at the start.
+func (c *Config) uncacheable() []wire.Key {
+	if c.Origin.Enabled() { // The database has every value.
+		return nil
+	}
+	return c.Keys.Missing
+}
+
 // fillCaches gives the local caches of the applications and the proxy the keys that they would hold after
 // running for a long time.
 func (cl *Cluster) fillCaches() {
@@ -79,13 +137,9 @@ func (cl *Cluster) fillCaches() {
 	if c.KeyRates == nil {
 		return
 	}
-	missing := c.Keys.Missing
-	if c.Origin.Enabled() { // The database has every value.
-		missing = nil
-	}
 	fill := func(owner *client.Client, rates cache.KeyRates) {
 		if owner.LocalCache != nil && !owner.Config().ColdStart {
-			cl.ExtraMisses += owner.LocalCache.FillSteady(rates, missing)
+			cl.ExtraMisses += owner.LocalCache.FillSteady(rates, c.uncacheable())
 		}
 	}
 	fill(cl.Client, c.KeyRates)

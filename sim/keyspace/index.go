@@ -96,6 +96,9 @@ func (x *Index) MarkAbsent(keys []wire.Key) {
 	}
 }
 
+// WasAbsent reports whether key was missing at the start of the run.
+func (x *Index) WasAbsent(key wire.Key) bool { return x.absent.Has(key) }
+
 // Gone reports whether key is legitimately absent from the cluster: it was never written,
 // or it was deleted, expired or evicted.
 func (x *Index) Gone(key wire.Key) bool { return x.gone.Has(key) }

@@ -151,6 +151,7 @@ func (db *DB) resize(key wire.Key, elements, bytes uint32) {
 	if u := db.used; u != nil && u.all.Has(key) {
 		now := db.SizeOf(key)
 		u.bytes += now - u.lists[key]
+		u.listBytes += now - u.lists[key]
 		u.lists[key] = now
 	}
 }

@@ -53,6 +53,7 @@ type usedMemory struct {
 	volatile     RandomSet          // keys with a TTL
 	bytes        int64              // total size of all keys
 	lists        map[wire.Key]int64 // bytes currently accounted for each list
+	listBytes    int64              // their sum
 	inSlot       []int32            // number of keys in each slot; allocated on first use
 	slotOverhead int64              // total overhead of nonempty slots, in bytes
 	pool         [poolSize]evictionPoolEntry
@@ -305,6 +306,7 @@ func (db *DB) account(u *usedMemory, key wire.Key) (added bool) {
 				u.lists = map[wire.Key]int64{}
 			}
 			u.lists[key] = bytes
+			u.listBytes += bytes
 		}
 	}
 	if db.Expires != nil && db.Expires.At[key] != sim.Never {
@@ -321,6 +323,7 @@ func (db *DB) untrack(key wire.Key) {
 		u.volatile.Remove(key)
 		u.bytes -= db.countedSize(key)
 		db.countInSlot(u, key, -1)
+		u.listBytes -= u.lists[key]
 		delete(u.lists, key)
 	}
 }
@@ -358,6 +361,25 @@ func (db *DB) UsedMemory() (keys int, bytes int64) {
 		return 0, 0
 	}
 	return db.used.all.Len(), db.used.bytes + db.overheadBytes()
+}
+
+// CollectionBytes returns the part of [DB.UsedMemory] in collections that change size.
+func (db *DB) CollectionBytes() int64 {
+	if db.used == nil {
+		return 0
+	}
+	return db.used.listBytes
+}
+
+// BytesOf returns the part of [DB.UsedMemory] that key takes. It requires maxmemory, and a key in the node's slots.
+func (db *DB) BytesOf(key wire.Key) int64 {
+	switch {
+	case db.used.volatile.Has(key):
+		return db.SizeOf(key) + db.TTL
+	case db.used.all.Has(key):
+		return db.SizeOf(key)
+	}
+	return 0
 }
 
 // AccountingErrors returns, for each node, the difference in bytes between its running memory total and

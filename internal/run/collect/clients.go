@@ -92,15 +92,6 @@ func (cs *clientStats) proxyUtilization() (all []float64) {
 	return all
 }
 
-// cachedBytes returns the total size of all local caches.
-func (cs *clientStats) cachedBytes() (sum float64) {
-	keys := &cs.cl.Config.Keys
-	cs.cl.Client.LocalCache.EachCached(func(_ int, key wire.Key) {
-		sum += float64(int64(keys.Values[key]) + keys.NameBytes(key))
-	})
-	return sum
-}
-
 // samplerStats compares the clients' hot-key samplers with the actual traffic.
 type samplerStats struct{ share, maxError, recall float64 }
 

@@ -5,6 +5,7 @@ import (
 	"math"
 	"slices"
 
+	"hotslot/internal/metric"
 	"hotslot/sim/cluster"
 	"hotslot/sim/slots"
 	"hotslot/sim/wire"
@@ -46,33 +47,71 @@ func steadyGrowth(cl *cluster.Cluster, samples []cluster.MemorySample, value fun
 	return max(0, late)
 }
 
-// DataGrowth returns the rate, in bytes per second, at which the data on node i grows. It returns 0 if the
-// growth is not steady, or maxmemory is not set.
-func (r *Run) DataGrowth(i int) float64 {
-	if i >= len(r.cl.MemorySamples) {
-		return 0
-	}
-	return steadyGrowth(r.cl, r.cl.MemorySamples[i], func(s cluster.MemorySample) int64 { return s.Data })
+// A projection says what becomes of the data of one node. Only a running primary with a maxmemory has any.
+type projection struct {
+	needed, used float64 // bytes at [metric.Horizon], without and with the limit of maxmemory
+	// Seconds since the start of the run until the data reaches maxmemory, and until the part that cannot be
+	// evicted does. They are +Inf if that never happens.
+	fullAt, rejectsAt float64
 }
 
-// memoryFullAt extrapolates when the data on node i reaches maxmemory, in seconds since the
-// start of the run. It returns 0 if the data is not growing, or stops growing before then
-// because the workloads run out of new keys or the keys expire.
+// project returns the projection of each node.
+func (r *Run) project() []projection {
+	limit := float64(r.cl.Config.Node.Maxmemory)
+	all := slices.Repeat([]projection{{fullAt: never, rejectsAt: never}}, len(r.cl.Nodes))
+	for i, o := range r.cl.Outlooks {
+		growth := 0.0
+		if i < len(r.cl.MemorySamples) && r.collectionsGrow() {
+			growth = steadyGrowth(r.cl, r.cl.MemorySamples[i], func(s cluster.MemorySample) int64 { return s.Collections })
+		}
+		p := &all[i]
+		p.needed, _ = o.Needed(metric.Horizon.Seconds(), growth)
+		p.used = min(p.needed+o.Table, max(limit, o.Used))
+		p.fullAt = firstTime(func(seconds float64) bool {
+			needed, _ := o.Needed(seconds, growth)
+			return needed+o.Table > limit
+		})
+		p.rejectsAt = firstTime(func(seconds float64) bool {
+			_, kept := o.Needed(seconds, growth)
+			return kept > limit
+		})
+	}
+	return all
+}
+
+// firstTime returns the seconds from which a condition holds, or +Inf if that takes more than ten years.
+func firstTime(holds func(seconds float64) bool) float64 {
+	low, high := 1e-3, 10*365*24*3600.0
+	switch {
+	case !holds(high):
+		return never
+	case holds(low):
+		return 0
+	}
+	for high > 1.001*low {
+		if middle := math.Sqrt(low * high); holds(middle) {
+			high = middle
+		} else {
+			low = middle
+		}
+	}
+	return high
+}
+
+// memoryFullAt returns [result.Node.MemoryFullS] for node i.
 func (r *Run) memoryFullAt(i int) float64 {
-	free := float64(r.cl.Config.Node.Maxmemory) - r.nodes.memory(i)
-	if free <= 0 || r.nodes.isPrimary(i) == 0 {
-		return 0
+	if at := r.projections[i].fullAt; at > seconds(r.cl.Span.To) && at != never {
+		return at
 	}
-	rate := r.DataGrowth(i)
-	if rate == 0 {
-		return 0
-	}
-	full := seconds(r.cl.Span.To) + free/rate
-	outlives := func(w Workload) bool { return w.Spec.TTL.IsZero() || w.Spec.TTL.Mean().Seconds() > full }
-	if !r.collectionsGrow() && r.unwrittenBytes(outlives)/sum(r.nodes.each(r.nodes.isPrimary)) < free {
-		return 0
-	}
-	return full
+	return 0
+}
+
+// evictsLater reports whether a primary starts to evict keys only after the measured interval has begun.
+func evictsLater(q *query) bool {
+	return q.cl.Config.Node.MaxmemoryPolicy != "noeviction" && slices.ContainsFunc(q.run.projections,
+		func(p projection) bool {
+			return seconds(q.cl.Span.From) < p.fullAt && p.fullAt < min(p.rejectsAt, metric.Horizon.Seconds())
+		})
 }
 
 // BufferGrowth returns the rate, in bytes per second, at which the output buffers of node i grow
@@ -94,24 +133,6 @@ func (r *Run) collectionsGrow() bool {
 	return finalLengthIfGrowing(r.cl, r.cl.ListElements, r.clients.all.Ops[wire.WriteOp]) > 0
 }
 
-// unwrittenBytes estimates the memory needed for the keys that do not exist at the end of the
-// run. It counts a key only if include is true for all workloads that use it.
-func (r *Run) unwrittenBytes(include func(Workload) bool) (bytes float64) {
-	all := r.clients.workloads
-	for i, w := range all {
-		if slices.IndexFunc(all, func(o Workload) bool { return o.First == w.First }) < i ||
-			slices.ContainsFunc(all, func(o Workload) bool { return o.First == w.First && !include(o) }) {
-			continue
-		}
-		for key := range w.Keys().Len() {
-			if !r.keys.exists(w.First + wire.Key(key)) {
-				bytes += float64(r.cl.Nodes[0].DB().SizeOf(w.First + wire.Key(key)))
-			}
-		}
-	}
-	return bytes
-}
-
 // DataGrew reports whether the data on node i grew during the run by more than 1%, and by more than
 // the final size of its buffers.
 func (r *Run) DataGrew(i int) bool {
@@ -123,11 +144,9 @@ func (r *Run) DataGrew(i int) bool {
 	return last.Data-first.Data > max(last.Buffers, last.Data/100)
 }
 
-// HasUnwrittenKeys reports whether a workload that writes without a TTL has keys that do not exist yet.
+// HasUnwrittenKeys reports whether a workload without a TTL has keys that do not exist at the start.
 func (r *Run) HasUnwrittenKeys() bool {
-	return r.unwrittenBytes(func(w Workload) bool {
-		return w.Spec.TTL.IsZero() && slices.ContainsFunc(w.Spec.Executed(), wire.Command.Writes)
-	}) > 0
+	return slices.ContainsFunc(r.cl.Config.KeySets, func(s cluster.KeySet) bool { return s.Stated < 1 && !s.Expires })
 }
 
 // GrowingCollection returns the longest collection and its final number of elements. It reports whether

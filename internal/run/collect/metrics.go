@@ -3,11 +3,13 @@ package collect
 import (
 	"math"
 	"slices"
+	"strings"
 	"time"
 
 	"hotslot/internal/metric"
 	"hotslot/result"
 	"hotslot/sim"
+	"hotslot/sim/cache"
 	"hotslot/sim/clientstats"
 	"hotslot/sim/operator"
 	"hotslot/sim/queue"
@@ -446,11 +448,9 @@ var evaluations = map[metric.ID]evaluation{
 		value:       func(q *query) float64 { return ratio(float64(q.ops.Hits), keysRead(q)) },
 		denominator: keysRead,
 	},
-	metric.CacheHits: {value: func(q *query) float64 { return float64(q.ops.Hits) }},
-	metric.CacheKeys: {value: func(q *query) float64 {
-		return float64(q.cl.Client.LocalCache.CachedEntries())
-	}},
-	metric.CacheBytes: {value: func(q *query) float64 { return q.clients.cachedBytes() }},
+	metric.CacheHits:  {value: func(q *query) float64 { return float64(q.ops.Hits) }},
+	metric.CacheKeys:  {value: func(q *query) float64 { return cacheSize(q).Entries }},
+	metric.CacheBytes: {value: func(q *query) float64 { return cacheSize(q).Bytes }},
 	metric.RefusedRate: {value: func(q *query) float64 {
 		return ratio(float64(q.ops.Refused), float64(q.ops.Started))
 	}},
@@ -529,14 +529,15 @@ var evaluations = map[metric.ID]evaluation{
 		return ratio(fullestPrimary(q), float64(q.cl.Config.Node.Maxmemory))
 	}},
 	metric.MemoryTimeToFull: {value: func(q *query) float64 {
-		times := slices.DeleteFunc(q.nodes.each(q.run.memoryFullAt), func(s float64) bool { return s == 0 })
-		return 1e6 * slices.Min(append(times, math.Inf(1)))
+		return 1e6 * slices.Min(q.nodes.each(func(i int) float64 { return q.run.projections[i].rejectsAt }))
 	}},
 	metric.MemoryNeeded: {value: func(q *query) float64 {
-		return ratio(float64(q.cl.MemoryNeeded), float64(q.cl.Config.Node.Maxmemory))
+		later := largest(q.nodes.each(func(i int) float64 { return q.run.projections[i].needed }))
+		return ratio(max(float64(q.cl.MemoryNeeded), later), float64(q.cl.Config.Node.Maxmemory))
 	}},
 	metric.EvictedKeys: {
-		value: sumUsage(func(usage *serverstats.Usage) float64 { return float64(usage.Evictions.Count) }),
+		value:     sumUsage(func(usage *serverstats.Usage) float64 { return float64(usage.Evictions.Count) }),
+		truncated: evictsLater,
 	},
 	metric.LFUCounterMax: {value: func(q *query) float64 {
 		return largest(q.nodes.eachRunning(func(i int) float64 {
@@ -549,6 +550,9 @@ var evaluations = map[metric.ID]evaluation{
 	},
 	metric.ListEvicted: {
 		value: sumUsage(func(usage *serverstats.Usage) float64 { return float64(usage.EvictedElements) }),
+		truncated: func(q *query) bool {
+			return evictsLater(q) && strings.HasPrefix(q.cl.Config.Node.MaxmemoryPolicy, "allkeys-")
+		},
 	},
 	metric.MemoryCOWMax: {value: func(q *query) float64 {
 		return largest(q.nodes.each(func(i int) float64 { return float64(q.nodes.usage(i).CopyOnWriteMax) }))
@@ -702,8 +706,20 @@ func nodeLookups(q *query) float64 { return sum(q.nodes.each(q.nodes.lookups)) }
 
 var misses = sumUsage(func(usage *serverstats.Usage) float64 { return float64(usage.Misses) })
 
-// fullestPrimary returns the bytes of data on the primary that has the most.
+// cacheSize returns the size of the local caches: as projected, or as measured at the end of the window.
+func cacheSize(q *query) cache.Size {
+	if q.isWindowRun {
+		return q.cl.Cached
+	}
+	return q.cl.SteadyCached
+}
+
+// fullestPrimary returns the bytes of data on the primary that has the most: as projected, or as measured at the
+// end of the window.
 func fullestPrimary(q *query) float64 {
+	if !q.isWindowRun {
+		return largest(q.nodes.each(func(i int) float64 { return q.run.projections[i].used }))
+	}
 	return largest(q.nodes.eachRunning(func(i int) float64 { return q.nodes.isPrimary(i) * q.nodes.memory(i) }))
 }
 

@@ -86,16 +86,8 @@ func (ns *nodeStats) each(value func(int) float64) []float64 {
 // commands returns the number of commands that node i executed.
 func (ns *nodeStats) commands(i int) float64 { return float64(ns.usage(i).Commands) }
 
-func (ns *nodeStats) memory(i int) float64 { return DataBytes(ns.cl, i) }
-
-// DataBytes returns the memory that node i uses for data, in bytes.
-func DataBytes(cl *cluster.Cluster, i int) float64 {
-	_, bytes := cl.Nodes[i].DB().UsedMemory()
-	if bytes > 0 || cl.Config.Node.ExtraData > 0 && cl.Config.Node.Maxmemory > 0 {
-		bytes += cl.Nodes[i].UnsimulatedBytes()
-	}
-	return float64(bytes)
-}
+// memory returns the bytes that node i uses for data at the end of the measured interval.
+func (ns *nodeStats) memory(i int) float64 { return ns.cl.Outlooks[i].Used }
 
 // lookups returns the number of key lookups for reads on node i (keyspace_hits plus
 // keyspace_misses).

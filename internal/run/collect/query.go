@@ -30,6 +30,8 @@ type query struct {
 	ops      *group   // operations of the selected workload, or of all workloads
 	node     int      // selected node, or -1
 	from, to sim.Time // selected window
+
+	isWindowRun bool // see [Run.WindowValue]
 }
 
 // Value evaluates a quantity in the unit of its metric. It returns NaN if there is nothing
@@ -38,7 +40,15 @@ type query struct {
 //
 // Value panics if the metric is unknown, or if [Run.NeedsSeparateRun] reports that the quantity needs
 // a separate run.
-func (r *Run) Value(quantity result.Quantity) float64 {
+func (r *Run) Value(quantity result.Quantity) float64 { return r.value(quantity, false) }
+
+// WindowValue evaluates a quantity in the separate run that measures only its window. Nothing is projected.
+func (r *Run) WindowValue(quantity result.Quantity) float64 {
+	quantity.Window = result.Window{}
+	return r.value(quantity, true)
+}
+
+func (r *Run) value(quantity result.Quantity, isWindowRun bool) float64 {
 	e, known := evaluations[quantity.Metric]
 	if !known {
 		panic(fmt.Sprintf("collect: metric %q has no evaluation", quantity.Metric))
@@ -47,7 +57,8 @@ func (r *Run) Value(quantity result.Quantity) float64 {
 		return never
 	}
 	q := &query{Quantity: quantity, run: r, ops: r.clients.of(quantity.Selector["workload"]), node: -1, cl: r.cl,
-		clients: r.clients, nodes: r.nodes, owners: r.owners, keys: r.keys, hot: r.hot, timeline: r.timeline}
+		clients: r.clients, nodes: r.nodes, owners: r.owners, keys: r.keys, hot: r.hot, timeline: r.timeline,
+		isWindowRun: isWindowRun}
 	if name := quantity.Selector["node"]; name != "" {
 		if i, ok := nodeByName(r.cl, name); ok {
 			q.node = i

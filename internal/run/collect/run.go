@@ -36,6 +36,8 @@ type Run struct {
 	timeline *timeline
 	queues   queueStats
 
+	projections []projection // by node
+
 	workloadOf map[int]int    // index of the workload for each number in an operation's ID
 	work       map[int][]Work // cached results of Work
 
@@ -64,7 +66,7 @@ func New(strategy string, cl *cluster.Cluster, all []Workload, workloadOf []int,
 	for i, w := range cl.Config.Workloads {
 		byNumber[w.Number] = workloadOf[i]
 	}
-	return &Run{
+	r := &Run{
 		workloadOf: byNumber,
 		work:       map[int][]Work{},
 		strategy:   strategy,
@@ -78,6 +80,8 @@ func New(strategy string, cl *cluster.Cluster, all []Workload, workloadOf []int,
 		timeline:   &timeline{cl},
 		queues:     newQueueStats(cl),
 	}
+	r.projections = r.project()
+	return r
 }
 
 // MeasuredSeconds returns the length of the measured interval, which excludes the warm-up.

@@ -2,7 +2,6 @@ package diagnosis
 
 import (
 	"slices"
-	"time"
 
 	"hotslot/internal/metric"
 	"hotslot/internal/rule"
@@ -142,7 +141,6 @@ func (f *finding) describeData(p *pass, i int) *finding {
 }
 
 func detectOutOfMemory(p *pass) {
-	const horizon = 24 * time.Hour // a short run says nothing about later times
 	i, rejected, _ := p.highest(func(i int) float64 { return float64(p.usage(i).OutOfMemory) })
 	if rejected > 0 {
 		f := p.failures().report(refs(p.nodeRef(i)), "%s reaches maxmemory and rejects %s with OOM%s",
@@ -150,11 +148,10 @@ func detectOutOfMemory(p *pass) {
 			others(p.countNodes(func(u *serverstats.Usage) bool { return u.OutOfMemory > 0 })-1))
 		p.describeGrowth(f, i)
 		f.describeData(p, i).Severity = max(f.Severity, result.Degraded)
-	} else if n := p.s.FirstToFill(); n != nil && p.s.Cost.Evicted == 0 && n.MemoryFullS < horizon.Seconds() {
+	} else if n := p.s.FirstToFill(); n != nil && p.s.Cost.Evicted == 0 && n.MemoryFullS < metric.Horizon.Seconds() {
 		i = slices.IndexFunc(p.s.Nodes, func(o result.Node) bool { return o.ID == n.ID })
 		f := p.report(result.Minor, refs(p.nodeRef(i)),
-			"the data on %s grows by %s, and at this rate it reaches maxmemory after %s", p.name(i),
-			result.Span{Name: "growth", Unit: "B/s", Value: p.DataGrowth(i)}, roughly(n.MemoryFullS))
+			"the data on %s keeps growing, and reaches maxmemory after %s", p.name(i), roughly(n.MemoryFullS))
 		if key, elements, grows := p.GrowingCollection(); grows {
 			f.add(true, "; the longest growing collection, %s, ends the run with %s",
 				p.keyRef(key).Name, count("elements", elements, "element"))

@@ -212,8 +212,8 @@ workload.w.script = ["sadd 2", "spop 2"]
 [strategy.two-slots]
 workload.w.keys = "a%d"
 [assertions]
-adds = ["memory.max > 7MB", "memory.max < 9.2MB", "errors.count == 0"]
-once = ["memory.max > 3.5MB", "memory.max < 4.6MB", "errors.count == 0"]
+adds = ["memory.max from 0s to 2s > 7MB", "memory.max from 0s to 2s < 9.2MB", "errors.count == 0"]
+once = ["memory.max from 0s to 2s > 3.5MB", "memory.max from 0s to 2s < 4.6MB", "errors.count == 0"]
 balanced = ["memory.max < 100KB", "errors.count == 0"]
 two-slots = ["errors.rate > 99%"]`)
 }

@@ -48,9 +48,9 @@ type runSpec struct {
 	strategy   scenario.Strategy
 	costs      cost.Model
 	workloads  []collect.Workload
-	keys       keyspace.Dataset  // the keys of all workloads
+	keys       keyspace.Dataset // the keys of all workloads
+	keySets    []cluster.KeySet
 	poolSizes  []int32           // see usualPoolSizes
-	isDrained  bool              // start without the keys that would have expired in the long run
 	quantities []result.Quantity // quantities that thresholds need
 	slos       []result.Condition
 	checked    func(checker.Coverage)               // see Options.Checked
@@ -107,6 +107,9 @@ func newRunSpec(s scenario.Strategy, wanted []result.Quantity, cache *workloads.
 			First: firstKey[w.Keys()]})
 	}
 	p.buildKeyTables(owners, count)
+	for _, i := range owners {
+		p.keySets = append(p.keySets, p.keySet(p.workloads[i]))
+	}
 	p.keys.Integers, p.keys.Permanent = p.smallIntegers(), p.counterKeys()
 	p.poolSizes, err = usualPoolSizes(&s.Settings, cache)
 	return p, err
@@ -224,20 +227,18 @@ func (p *runSpec) smallIntegers() (all []wire.Key) {
 	return all
 }
 
-// missingKeys returns the keys that do not exist at the start of a run.
+// missingKeys returns the keys that the scenario says do not exist at the start of a run.
 func (p *runSpec) missingKeys(seed uint64) (keys []wire.Key) {
-	for i, w := range p.workloads {
-		spec := &p.strategy.Settings.Workloads[i]
-		if !spec.HasMissingKeys() || slices.IndexFunc(p.workloads, func(o collect.Workload) bool {
-			return o.First == w.First
-		}) < i {
-			continue // all keys exist, or an earlier workload owns them
+	for _, set := range p.keySets {
+		if set.Settles || set.Stated == 1 {
+			continue
 		}
-		existsPerMillion := int(math.Round(spec.PrefillRatio() * 1_000_000))
-		draws := sim.NewStream(seed, "workload/exists/"+spec.Name)
-		for k := range w.Keys().Len() {
-			if sim.Below(draws.At(uint64(k)), 1_000_000) >= existsPerMillion {
-				keys = append(keys, w.First+wire.Key(k))
+		owner := slices.IndexFunc(p.workloads, func(w collect.Workload) bool { return w.First == set.First })
+		existsPerMillion := int(math.Round(set.Stated * 1_000_000))
+		draws := sim.NewStream(seed, "workload/exists/"+p.workloads[owner].Spec.Name)
+		for key := set.First; key < set.End; key++ {
+			if sim.Below(draws.At(uint64(key-set.First)), 1_000_000) >= existsPerMillion {
+				keys = append(keys, key)
 			}
 		}
 	}
@@ -368,8 +369,7 @@ func (p *runSpec) storeWindowValues(
 	var before *collect.Run
 	for _, i := range wanted {
 		q := p.quantities[i]
-		q.Window = result.Window{}
-		values[i] = part.Value(q)
+		values[i] = part.WindowValue(q)
 		if q.Metric.Info().Span != metric.Cumulative || from == 0 {
 			continue
 		}
@@ -378,7 +378,7 @@ func (p *runSpec) storeWindowValues(
 				return err
 			}
 		}
-		values[i] -= before.Value(q)
+		values[i] -= before.WindowValue(q)
 	}
 	return nil
 }
@@ -444,8 +444,8 @@ func (p *runSpec) assemble(seed uint64, dumps []cluster.Dump, cuts []sim.Time) (
 		Sentinel: s.Cluster.SentinelConfig,
 		Placement: fault.Placement{Machines: s.Cluster.Machines, Zones: s.Cluster.Zones, Cores: s.Cluster.Cores,
 			Overrides: s.Cluster.Placement},
-		Keys: p.keys, Scripts: p.scripts(), KeyRates: p.keyRates, LoadRisesAt: new(s.LoadRisesAt()),
-		PoolSizes: p.poolSizes, Drained: p.isDrained,
+		Keys: p.keys, Scripts: p.scripts(), LoadRisesAt: new(s.LoadRisesAt()), PoolSizes: p.poolSizes,
+		KeySets: p.keySets, KeyRates: p.keyRates(s.InitialRate), SustainedRates: p.keyRates(s.SustainedRate),
 	}
 	c.Node.ExtraData = s.Cluster.ExtraData
 	c.Keys.Missing, c.Keys.ExpireAt = p.missingKeys(seed), p.expireAt(seed)
@@ -459,10 +459,7 @@ func (p *runSpec) assemble(seed uint64, dumps []cluster.Dump, cuts []sim.Time) (
 	}
 	c.Topics = p.topics()
 	for i, w := range p.workloads {
-		c.WriteTTLs[i*workloads.MaxLoads] = w.Spec.TTL.Mean()
-		if s.Workloads[i].Prefill != nil {
-			c.Prefilled = append(c.Prefilled, [2]wire.Key{w.First, w.First + wire.Key(w.Keys().Len())})
-		}
+		c.WriteTTLs[i*workloads.MaxLoads] = w.Spec.TTL
 		for _, l := range w.Loads(seed, i*workloads.MaxLoads, w.First) {
 			d := newDemand(l, s.Workloads[i], splitter)
 			d.KeyLenDelta, d.Pooled = extraKeyBytes(w.Keys()), l.Workers > 0 && p.needsWorkerConnections()

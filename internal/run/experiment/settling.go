@@ -3,12 +3,10 @@ package experiment
 import (
 	"context"
 	"math"
-	"slices"
 	"time"
 
 	"hotslot/internal/metric"
 	"hotslot/internal/run/collect"
-	"hotslot/internal/scenario"
 	"hotslot/internal/scenario/threshold"
 	"hotslot/internal/text"
 	"hotslot/result"
@@ -32,10 +30,7 @@ func (p *runSpec) checkStart(ctx context.Context, seed uint64, m *collect.Run, v
 	if p.outside != nil { // Commands from outside change the load, and a live session cannot be repeated.
 		return nil, nil
 	}
-	u, rerun, err := p.checkExpiry(ctx, seed, m)
-	if u == nil && err == nil {
-		u, rerun, err = p.checkBacklogs(ctx, seed)
-	}
+	u, rerun, err := p.checkBacklogs(ctx, seed)
 	if u == nil && err == nil {
 		u, rerun, err = p.checkSeries(ctx, seed, m)
 	}
@@ -105,33 +100,6 @@ func (p *runSpec) checkBacklogs(ctx context.Context, seed uint64) (*result.Unset
 	rerun, _, err := later.measure(ctx, seed, nil, nil)
 	return u, rerun, err
 }
-
-// checkExpiry measures the nodes' hit ratio in the long term, if an objective limits it or the evictions. A run
-// starts with all keys of a workload, although its writes may be too rare to keep them all from expiring.
-func (p *runSpec) checkExpiry(ctx context.Context, seed uint64, m *collect.Run) (
-	*result.Unsettled, *collect.Run, error) {
-
-	const negligible = 0.02
-	hits := result.Quantity{Metric: metric.HitRate}
-	s := &p.strategy.Settings
-	isLimited := slices.ContainsFunc(p.quantities, func(q result.Quantity) bool {
-		return q.Settled && q.Metric.Info().DependsOnExpiry
-	})
-	if !isLimited || s.Origin.Enabled() || !slices.ContainsFunc(s.Workloads, mayDrain) {
-		return nil, nil, nil
-	}
-	later := *p
-	later.isDrained, later.quantities = true, nil
-	rerun, _, err := later.measure(ctx, seed, nil, nil)
-	if err != nil || !(m.Value(hits)-rerun.Value(hits) > negligible) {
-		return nil, nil, err
-	}
-	return &result.Unsettled{Effect: result.KeysExpire, UntilS: (s.Warmup + s.Duration).Seconds(),
-		Early: m.Value(hits), Late: rerun.Value(hits)}, rerun, nil
-}
-
-// mayDrain reports whether the keys of w expire, and the scenario does not say how many of them exist.
-func mayDrain(w scenario.Workload) bool { return !w.TTL.IsZero() && w.Prefill == nil }
 
 // dependsOnStart reports whether the verdict on objective t would differ if the runs had settled.
 func (e *experiment) dependsOnStart(t threshold.Threshold, verdict result.Verdict, s *result.Strategy,

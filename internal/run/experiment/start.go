@@ -4,8 +4,11 @@ import (
 	"slices"
 	"time"
 
+	"hotslot/internal/run/collect"
 	"hotslot/internal/scenario"
 	"hotslot/sim"
+	"hotslot/sim/cache"
+	"hotslot/sim/cluster"
 	"hotslot/sim/fault"
 	"hotslot/sim/wire"
 	"hotslot/workloads"
@@ -13,14 +16,35 @@ import (
 
 // This file describes the time before a run, from which the simulator derives the initial state.
 
-// keyRates implements [cache.KeyRates].
-func (p *runSpec) keyRates(match func(workload int, c wire.Command) bool) []float64 {
-	s, rates := &p.strategy.Settings, make([]float64, p.keys.Count)
-	for i, w := range p.workloads {
-		matches := func(c wire.Command) bool { return match(i*workloads.MaxLoads, c) }
-		w.AddKeyRates(rates[w.First:], s.InitialRate(&s.Workloads[i]), matches)
+// keyRates returns the rates of the keys if each workload has the given rate.
+func (p *runSpec) keyRates(rateOf func(*scenario.Workload) float64) cache.KeyRates {
+	return func(match func(workload int, c wire.Command) bool) []float64 {
+		rates := make([]float64, p.keys.Count)
+		for i, w := range p.workloads {
+			settings := &p.strategy.Settings.Workloads[i]
+			w.AddKeyRates(rates[w.First:], rateOf(settings), func(c wire.Command) bool {
+				if settings.ThenExpire && w.HasTTL() {
+					c = wire.SETEX // MSET and EXPIRE have the same effect.
+				}
+				return match(i*workloads.MaxLoads, c)
+			})
+		}
+		return rates
 	}
-	return rates
+}
+
+// keySet describes the keys of owner, which is the first workload that uses them.
+func (p *runSpec) keySet(owner collect.Workload) cluster.KeySet {
+	s := &p.strategy.Settings
+	var group []*scenario.Workload
+	for i, w := range p.workloads {
+		if w.Keys() == owner.Keys() {
+			group = append(group, &s.Workloads[i])
+		}
+	}
+	set := s.KeySet(group)
+	set.First, set.End = owner.First, owner.First+wire.Key(owner.Keys().Len())
+	return set
 }
 
 // usualPoolSizes simulates a moment of the usual load, and returns the size of the largest pool to each node. It

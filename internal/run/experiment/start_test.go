@@ -75,6 +75,9 @@ func TestStartResemblesALongRun(t *testing.T) {
 		{`proxy = { pods = 1, cache = { entries = 1000 } }`, mixed, []string{hits}},
 		{`origin = { concurrency = 50, ttl = "5s" }`, zipf + `mix = { get = 0.9, set = 0.05, del = 0.05 }`,
 			[]string{origin}},
+		{``, zipf + `mix = { get = 0.9, setex = 0.1 }; ttl = "5s"`, []string{"hit_rate > 1%"}},
+		{``, `count = 2000; rate = "3k/s"; mix = { get = 0.6, set = 0.1, expire = 0.2, del = 0.1 }; ttl = "2s"`,
+			[]string{"hit_rate > 1%"}},
 		{`origin.concurrency = 50`, `count = 2000; rate = "2k/s"; mix = { get = 0.8, setex = 0.2 }; ttl = "1s"`,
 			[]string{origin}},
 		{full + `origin.concurrency = 50`, zipf + `value_size = "1kB"; mix = { get = 1 }`, []string{origin}},
@@ -172,7 +175,8 @@ func TestUnsettledRun(t *testing.T) {
 	const reads = `count = 3000; rate = "2k/s"; mix = { get = 1 }`
 	// The values expire within a second, and few are written again. Until then, the nodes send 100 MB/s on
 	// average, which is 25 MB/s over the whole run.
-	const fading = `count = 3000; rate = "2k/s"; mix = { get = 0.999, setex = 0.001 }; value_size = "100kB"; ttl = "1s"`
+	const fading = `count = 3000; rate = "2k/s"; mix = { get = 0.999, setex = 0.001 }; value_size = "100kB"; ttl = "1s"
+		basis_name = "app"` // Imported keys exist at the start.
 	// A key is written every 15 s, so it exists for 1-exp(-10/15) = 49% of the time.
 	const expiring = `count = 3000; rate = "2k/s"; mix = { get = 0.9, setex = 0.1 }; ttl = "10s"`
 	// The flushes send 2,000 commands per second, but on average only a fifth of that in the first 4 s.
@@ -187,13 +191,13 @@ func TestUnsettledRun(t *testing.T) {
 		{`slo = ["bytes.out < 10MB/s"]`, fading, true, result.Inconclusive},
 		{`slo = ["bytes.out < 50MB/s"]`, fading, true, result.Pass},
 		{`slo = ["bytes.out < 1kB/s"]`, fading, true, result.Fail},
-		{`slo = ["hit_rate > 60%"]`, expiring, true, result.Inconclusive},
-		{`slo = ["hit_rate > 40%"]`, expiring, true, result.Pass},
+		{`slo = ["hit_rate > 60%"]`, expiring, false, result.Fail},
+		{`slo = ["hit_rate > 40%"]`, expiring, false, result.Pass},
 		{`slo = ["hit_rate > 60%"]`, expiring + "; prefill = 1", false, result.Pass},
 		{`slo = ["commands.count < 4000"]; client.processes = 100`, buffered, true, result.Inconclusive},
 		{`slo = ["commands.count < 9000"]`, buffered + "; flush_count = 1", false, result.Pass},
 		{`slo = ["evicted_keys == 0"]; node = { maxmemory = "800kB", maxmemory_policy = "allkeys-lru" }`,
-			expiring + `; value_size = "1kB"`, true, result.Inconclusive},
+			expiring + `; value_size = "1kB"`, false, result.Pass},
 		// By Erlang's C formula, 1% of the jobs wait for more than 30 s.
 		{`seeds = 3; slo = ["queue.wait.p99 < 5s"]; workload.jobs = { preset = "sidekiq", rate = "3/s", ` +
 			`consumers = 100, processing_time = "exponential(32s)" }`,

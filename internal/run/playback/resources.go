@@ -48,7 +48,7 @@ func (r *resourceSampler) sample() {
 	samples := make([]resourceSample, len(r.cl.Nodes))
 	for i, n := range r.cl.Nodes {
 		s := &samples[i]
-		s.memory = collect.DataBytes(r.cl, i) + float64(node.BufferBytes(n))
+		s.memory = r.cl.DataBytes(i) + float64(node.BufferBytes(n))
 		s.cpu = collect.HostUsage(r.cl, i)
 		if !n.Up() {
 			s.memory = math.NaN()

@@ -232,7 +232,8 @@ func (k keyspacePair) changedTTL(is *result.Data) []result.TrafficChange {
 		return nil
 	}
 	c := k.change(result.TTLChanged, false, before, after)
-	if k.is.NewKeys == 0 && k.is.Keys == k.was.Keys && 0 < k.was.TTL && k.was.TTL < k.is.TTL {
+	isBounded := k.is.NewKeys == 0 && k.was.Keys <= k.is.Keys && k.is.Keys <= (1+slack)*k.was.Keys
+	if isBounded && 0 < k.was.TTL && k.was.TTL < k.is.TTL {
 		grown := k.is.AtRate(k.was.Keys / k.was.TTL)
 		c.Projected, c.Limit = grown.Bytes, is.Limit
 		c.Needed = [2]float64{is.Needed(), is.Needed() + grown.Needed() - k.is.Needed()}

@@ -802,7 +802,8 @@ mix = { get = 0.5, setex = 0.5 }
 // What fails in a recording also fails in the settings of an ordinary workload.
 func TestEffectsOfSettings(t *testing.T) {
 	const noTTL = `ttl = "1m"`
-	unique := []string{"count = 5000", "count = 60_000\nprefill = 0", "20MB", "3MB", "1m", "10s"}
+	unique := []string{"count = 5000", "count = 60_000\nprefill = 0\npopularity = \"sequential\"",
+		"20MB", "3MB", "1m", "10s"}
 	cache := []string{"session-store", "cache"}
 	list := []string{
 		"get = 0.5, setex = 0.5",

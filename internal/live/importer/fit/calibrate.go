@@ -58,7 +58,11 @@ func Calibrate(ctx context.Context, l *lab.Lab, d *importer.Draft) (*Report, err
 			changed = d.AdjustReplicas() || changed
 		}
 		if !changed {
-			d.MatchMemory(sim.Cost.MemoryNeeded*ampleMemory, t.Settings().Cluster.LargestSlotShare())
+			used := 0.0
+			for _, n := range sim.Nodes { // What is needed includes growth that the real nodes have not seen yet.
+				used = max(used, min(n.Memory, sim.Cost.MemoryNeeded*ampleMemory))
+			}
+			d.MatchMemory(used, t.Settings().Cluster.LargestSlotShare())
 			d.CompareTraffic(sim)
 			return &Report{draft: d}, nil
 		}
