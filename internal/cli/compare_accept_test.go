@@ -76,7 +76,7 @@ func TestAcceptLineHasASize(t *testing.T) {
 // The size of a finding is that of its cause, whatever else the message counts or the run does to the keys.
 func TestSizeOfAFinding(t *testing.T) {
 	for want, oldnew := range map[string][]string{
-		`accept."wide-tag {token}:*" = "5k keys"`: {"token:", "{token}:", `"1h"`, `"200ms"`},
+		`accept."wide-tag {token}:*" = "5k keys"`: {"token:", "{token}:", `"1h"`, "'200ms'\nprefill = 1"},
 		`accept."big-key token:0" = "2MB"`:        {"5000", "20\nvalue_size = '2MB'", "2k/s", "100/s"},
 	} {
 		changed := strings.NewReplacer(oldnew...).Replace(tokens)
