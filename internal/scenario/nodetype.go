@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 	"strconv"
+	"strings"
 	"time"
 
 	"hotslot/internal/scenario/catalog"
@@ -127,6 +128,7 @@ func (b *binder) applyNodeType(tree *value, s *Settings) {
 	b.failIf(c.gridThreads == 0 && c.Machines > 0, v,
 		"a node type gives each node its own machine, but cluster.machines is set. Remove one of the two")
 	s.Node.Type, s.Node.Hardware = t.Name, t
+	b.applyProviderDefaults(tree, s)
 
 	fill := func(path string) bool { return !b.describes(t, tree, path) }
 	if fill("cluster.cores") {
@@ -181,6 +183,15 @@ func (b *binder) applyMemoryLimit(tree *value, s *Settings) {
 	}
 	b.failIf(n.Type == "" && n.Maxmemory > n.MemoryLimit, v,
 		"is less than node.maxmemory, so the container would be killed. Raise it or lower maxmemory")
+}
+
+// CanEvict reports whether the nodes can evict any keys. The volatile policies evict only those with a TTL.
+func (s *Settings) CanEvict() bool {
+	if strings.HasPrefix(s.Node.MaxmemoryPolicy, "volatile-") {
+		return s.Origin.Enabled() && !s.Origin.TTL.IsZero() ||
+			slices.ContainsFunc(s.Workloads, func(w Workload) bool { return w.HasTTL() })
+	}
+	return s.Node.MaxmemoryPolicy != "noeviction"
 }
 
 // typeIn returns the node type that tree names, or nil if there is none.

@@ -20,6 +20,15 @@ func (s *Settings) Provider() string {
 	return ""
 }
 
+// applyProviderDefaults gives the settings that tree lacks the values that the managed service starts with.
+func (b *binder) applyProviderDefaults(tree *value, s *Settings) {
+	for path, data := range catalog.ServiceOf(s.Provider()).Defaults {
+		if table, key, _ := strings.Cut(path, "."); !tree.has(path) {
+			b.table(valueOf(tree.at("node.type"), patch.Set(patch.Key(table), patch.Set(patch.Key(key), data))), s, "")
+		}
+	}
+}
+
 // Permission returns whether and how the setting at path can be given a value of one's own choice on the cluster that
 // s describes. Everything is online on a self-hosted cluster, and so are the settings of clients and applications.
 //

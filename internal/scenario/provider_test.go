@@ -123,3 +123,26 @@ func clusterWith(t *testing.T, lines string) *Settings {
 	const load = "workload.w = { kind = \"counter\", key = \"k\", rate = \"1/s\" }\n"
 	return &parse(t, load+strings.ReplaceAll(lines, "; ", "\n")).Strategies[0].Settings
 }
+
+func TestProviderDefaults(t *testing.T) {
+	for changes, want := range map[string]struct {
+		fullCoverage bool
+		policy       string
+	}{
+		"cluster.primaries=3":                   {true, "noeviction"},
+		"node.type=own; node_types.own.cores=4": {true, "noeviction"},
+		"node.type=cache.m6g.large":             {false, "volatile-lru"},
+		"node.type=redis-highmem-medium":        {true, "volatile-lru"},
+		"node.type=cache.m6g.large; cluster.require_full_coverage=true; node.maxmemory_policy=noeviction": {
+			true, "noeviction"},
+	} {
+		s := settingsWith(t, changes)
+		if s.Cluster.RequireFullCoverage != want.fullCoverage || s.Node.MaxmemoryPolicy != want.policy {
+			t.Errorf("%s: full coverage is %v and the policy %s, want %v", changes, s.Cluster.RequireFullCoverage,
+				s.Node.MaxmemoryPolicy, want)
+		}
+		if s.Cluster.Replicas.Max() != 1 || s.CanEvict() {
+			t.Errorf("%s: the replicas are lost, or keys without a TTL can be evicted", changes)
+		}
+	}
+}

@@ -110,8 +110,8 @@ func defaultSLO(s *Settings, strategy string) (all []threshold.Threshold) {
 	isOpenLoop := slices.ContainsFunc(s.Workloads, func(w Workload) bool { return w.Workers == 0 || !w.Every.IsZero() })
 	hasFault := slices.ContainsFunc(s.Events, func(e fault.Event) bool { return e.Do.Has(fault.Fault) })
 	buffersWrites := slices.ContainsFunc(s.Workloads, func(w Workload) bool { return w.BuffersWrites() })
-	cannotEvict := s.Node.Maxmemory > 0 && s.Node.MaxmemoryPolicy == "noeviction"
 	mayRejectWrites := s.Node.Maxmemory > 0 && !strings.HasPrefix(s.Node.MaxmemoryPolicy, "allkeys-")
+	cannotEvict := s.Node.Maxmemory > 0 && !s.CanEvict()
 	keepsLists := slices.ContainsFunc(s.Workloads, func(w Workload) bool {
 		return w.Purpose != workloads.PurposeCache && (w.Resizes() || w.Consumers > 0)
 	})

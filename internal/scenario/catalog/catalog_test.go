@@ -252,6 +252,12 @@ func writePermissions(b *strings.Builder) {
 				strings.Join(slices.Sorted(maps.Values(service.Newest)), "` and `"),
 				link(data().Sources[service.VersionsSource]))
 		}
+		var defaults []string
+		for _, setting := range slices.Sorted(maps.Keys(service.Defaults)) {
+			defaults = append(defaults, fmt.Sprintf("`%s = %#v`", setting, service.Defaults[setting]))
+		}
+		fmt.Fprintf(b, "Unless the scenario says otherwise, a node type sets %s. Source: %s.\n\n",
+			strings.Join(defaults, ", "), link(data().Sources[service.DefaultsSource]))
 		b.WriteString("| Settings | Possible | Procedure | Source |\n|---|---|---|---|\n")
 		for _, r := range service.Rules {
 			fmt.Fprintf(b, "| %s | %s | %s | %s |\n",

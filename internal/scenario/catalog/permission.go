@@ -45,6 +45,9 @@ type Service struct {
 	// Newest holds the newest release of each engine that is on offer, such as "redis-7.1", or nil if unknown.
 	Newest         map[Engine]string
 	VersionsSource string `toml:"versions_source"` // key of the source of Newest
+	// Defaults holds the values that differ from the server's own defaults, by the path of their setting.
+	Defaults       map[string]any
+	DefaultsSource string `toml:"defaults_source"` // key of their source
 	// Parameters holds the provider's name for each setting whose directive it does not use. The name is empty if no
 	// parameter takes the same value.
 	Parameters map[string]string
@@ -78,6 +81,11 @@ var permissions = sync.OnceValue(func() (f permissionsFile) {
 
 // ServiceOf returns the rules of a provider, such as "ElastiCache". They are shared and must not be modified.
 func ServiceOf(provider string) Service { return permissions().Services[provider] }
+
+// SourceOfDefault returns the source of the service's default for a setting, or false if it has none of its own.
+func (s Service) SourceOfDefault(setting string) (Source, bool) {
+	return data().Sources[s.DefaultsSource], s.Defaults[setting] != nil
+}
 
 // Entries returns the settings of r, with each group replaced by its members.
 func (r Rule) Entries() (all []string) {

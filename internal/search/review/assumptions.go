@@ -109,6 +109,9 @@ func (o *option) stated(name, fallback string, paths ...patch.Path) assumption {
 		switch {
 		case !ok:
 			a.Basis, a.Source, w.Value = result.Guessed, "a default", fallback
+			if source, isOwn := catalog.ServiceOf(o.settings.Provider()).SourceOfDefault(string(path)); isOwn {
+				a.Basis, a.Source = result.Published, source.Title
+			}
 		case w.Basis == result.Guessed:
 			a.Basis, a.Source = result.Guessed, "marked so in the scenario"
 		}

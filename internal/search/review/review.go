@@ -24,7 +24,6 @@ import (
 	"fmt"
 	"math"
 	"slices"
-	"strings"
 
 	"hotslot/internal/metric"
 	"hotslot/internal/patch"
@@ -289,19 +288,10 @@ func (r *reviewer) defaultHeadroom() capacity.Headroom {
 		h.CPU = 0
 	}
 	needsKeys := func(w scenario.Workload) bool { return w.Purpose != workloads.PurposeCache }
-	if r.evicts() && !slices.ContainsFunc(r.settings.Workloads, needsKeys) { // A cache can be sized for its hit ratio.
+	if r.settings.CanEvict() && !slices.ContainsFunc(r.settings.Workloads, needsKeys) { // A cache can be sized for its hit ratio.
 		h.Memory = unlessStated(h.Memory, metric.HitRate)
 	}
 	return h
-}
-
-// evicts reports whether today's nodes can evict keys. The volatile policies evict only those with a TTL.
-func (r *reviewer) evicts() bool {
-	policy := r.settings.Node.MaxmemoryPolicy
-	if strings.HasPrefix(policy, "volatile") {
-		return slices.ContainsFunc(r.settings.Workloads, func(w scenario.Workload) bool { return w.HasTTL() })
-	}
-	return policy != "noeviction"
 }
 
 // billSteps returns the patch that bills the transfer of a load with steps, which runs hold at its peak, as that
@@ -370,7 +360,7 @@ func (r *reviewer) allowTodaysMemory(ctx context.Context) error {
 	mustKeep := func(w scenario.Workload) bool {
 		return slices.Contains(workloads.Needs[w.Purpose], workloads.Retention)
 	}
-	if r.headroom.Memory == 0 || !r.evicts() || slices.ContainsFunc(r.settings.Workloads, mustKeep) {
+	if r.headroom.Memory == 0 || !r.settings.CanEvict() || slices.ContainsFunc(r.settings.Workloads, mustKeep) {
 		return nil
 	}
 	q := r.sloQuery(r.today, 1)

@@ -407,8 +407,8 @@ func TestVolatilePolicyEvictsOnlyWithTTL(t *testing.T) {
 	} {
 		r := reviewerOf(t, Options{}, "node.maxmemory=1GB", "node.maxmemory_policy=volatile-lru",
 			"workload.app="+setting)
-		if got := r.evicts(); got != want {
-			t.Errorf("with %s, evicts() = %t, want %t", setting, got, want)
+		if got := r.settings.CanEvict(); got != want {
+			t.Errorf("with %s, CanEvict() = %t, want %t", setting, got, want)
 		}
 	}
 }
