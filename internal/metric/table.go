@@ -927,6 +927,12 @@ var (
 		Topic: AboutBuffers, Unit: Bytes, Span: WholeRun, Compare: Comparison{Scale: coarse, Resolution: 1e6},
 		Description: "peak copy-on-write memory on any node while a forked child was running",
 	})
+	MemoryContainerMax = define(Info{
+		Name: "memory.container.max", Label: "memory with copy-on-write",
+		Topic: AboutContainer, Unit: Share, Span: WholeRun, MayExceedWhole: true,
+		Description: "data plus copy-on-write memory on the fullest node, as a share of memory_limit; with node.save " +
+			"or AOF rewrites, it includes the next snapshot even if the run ends before that",
+	})
 	OutputBuffersMax = define(Info{
 		Name: "output_buffers.max", Label: "output buffers",
 		Topic: AboutBuffers, Unit: Bytes, Span: WholeRun, Compare: Comparison{Scale: coarse, Resolution: 1e6},

@@ -39,6 +39,7 @@ const (
 	AboutPubSub     Topic = "pubsub"     // the delivery of published messages
 	AboutOrigin     Topic = "origin"     // the database behind the cache
 	AboutMemory     Topic = "memory"     // the use of maxmemory
+	AboutContainer  Topic = "container"  // the use of a container's memory limit
 	AboutBuffers    Topic = "buffers"    // memory for output buffers and copy-on-write
 	AboutJobs       Topic = "jobs"       // the bursts of batch jobs
 	AboutQueues     Topic = "queues"     // job queues and their consumers

@@ -31,6 +31,7 @@ var (
 	DroppedJobs       = declare("dropped-jobs")
 	EmptyRestart      = declare("empty-restart")
 	EvictedData       = declare("evicted-data")
+	CopyOnWrite       = declare("copy-on-write")
 	Eviction          = declare("eviction")
 	Expiration        = declare("expiration")
 	FailedFlush       = declare("failed-flush")

@@ -139,6 +139,7 @@ func defaultSLO(s *Settings, strategy string) (all []threshold.Threshold) {
 
 	add(cannotEvict || s.Node.Maxmemory > 0 && !s.ExtraDataFits(), metric.MemoryNeeded, "<= 100%")
 	add(mayRejectWrites, metric.MemoryTimeToFull, fmt.Sprintf("> %gh", metric.Horizon.Hours()))
+	add(MissingSetting(metric.AboutContainer, s) == "", metric.MemoryContainerMax, "<= 100%")
 	add(hasLoad, metric.ErrorsRate, when+"< 0.1%")
 	add(isOpenLoop, metric.Overloaded, "== 0")
 	add(hasLoad, metric.P99, when+"< 1s")

@@ -44,6 +44,9 @@ type Config struct {
 	// StopAt, if positive, ends the run early. Up to that time, the run is identical to a
 	// full-length one.
 	StopAt sim.Time
+	// MemoryLimit is the memory of each node's container in bytes, or 0. It only serves to judge the run.
+	MemoryLimit int64
+
 	// KeyRates describes the traffic before the run, which decides what caches start with. It may be nil.
 	KeyRates cache.KeyRates
 	// LoadRisesAt, if not nil, is the first time at which the workloads do more than they did before the run.

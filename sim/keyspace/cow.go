@@ -14,10 +14,13 @@ const PageBytes = 4096
 // placement of keys in pages is not modeled, so each write copies a page in proportion to
 // the probability that the page is still shared.
 //
+// Only the first write to a string or to an element of a collection copies anything. A sampled key stands for several
+// real ones, and its writes are spread evenly over them. That is too high for the hottest keys.
+//
 // Transparent huge pages are not modeled, because Redis disables them (disable-thp).
 type CopyOnWrite struct {
 	db              *DB
-	written         sim.Bitset[wire.Key] // string keys whose pages have already been copied
+	written         map[wire.Key]float32 // share of each key's targets that have been written
 	exclusiveCopied int64                // bytes of overwritten values that had pages to themselves
 	peak            int64                // peak bytes copied
 	pages
@@ -35,11 +38,11 @@ func (p *pages) add(k *Keys, key wire.Key) {
 	if k.Values[key] > embstrLimit { // the object is allocated separately from the string
 		entry, value = entry+objectBytes, value-objectBytes
 	}
-	p.entries.bytes += entry
-	p.values.bytes += value
 	if k.Elements == nil || k.Elements[key] == 0 {
-		p.values.bytes -= exclusiveBytes(value)
+		value -= exclusiveBytes(value)
 	}
+	p.entries.bytes += int64(k.weightOf(key) * float64(entry))
+	p.values.bytes += int64(k.weightOf(key) * float64(value))
 }
 
 // exclusiveBytes returns how many bytes of a string lie in pages that it shares with no
@@ -57,11 +60,11 @@ type region struct{ bytes, copied int64 }
 
 // write dirties the given number of bytes at random positions in the region and returns the
 // number of bytes newly copied.
-func (r *region) write(bytes int64) int64 {
+func (r *region) write(bytes float64) int64 {
 	if r.bytes == 0 {
 		return 0
 	}
-	copied := min(r.bytes-r.copied, int64(float64(bytes)*float64(r.bytes-r.copied)/float64(r.bytes)))
+	copied := min(r.bytes-r.copied, int64(bytes*float64(r.bytes-r.copied)/float64(r.bytes)))
 	r.copied += copied
 	return copied
 }
@@ -78,7 +81,7 @@ func (db *DB) Fork(view *slots.Table, owner slots.Owner) CopyOnWrite {
 			db.bySlot[db.SlotOf(key)].add(db.Keys, key)
 		}
 	}
-	c := CopyOnWrite{db: db}
+	c := CopyOnWrite{db: db, written: map[wire.Key]float32{}}
 	for slot := range slots.Slot(slots.Count) {
 		switch {
 		case view[slot] != owner, db.Index != nil && !db.HasKeysIn(slot):
@@ -99,22 +102,58 @@ func (db *DB) Fork(view *slots.Table, owner slots.Owner) CopyOnWrite {
 // released argument is the fraction of strings, from 0 to 1, whose pages the child has
 // already released (dismissObject); those pages are no longer shared.
 func (c *CopyOnWrite) Write(key wire.Key, bytes uint32, released float64) int64 {
-	part, exclusive := max(PageBytes, int64(bytes)), int64(0)
-	if c.db.Elements == nil || c.db.Elements[key] == 0 {
-		exclusive = exclusiveBytes(int64(bytes))
-		part = max(PageBytes, int64(bytes)-exclusive)
-		if !c.written.Put(key, true) {
-			return 0
-		}
+	shared := 1 - float64(c.written[key])
+	if shared <= 0 {
+		return 0
 	}
-	entry := int64(PageBytes)
+	c.written[key] += float32(shared / c.targets(key))
+	return c.copy(key, bytes, shared, released)
+}
+
+// targets returns the number of real strings or elements that a write to key can hit.
+func (c *CopyOnWrite) targets(key wire.Key) float64 {
+	return max(1, c.db.weightOf(key)*float64(max(1, c.db.elementsOf(key))))
+}
+
+// copy is like Write, for a given number of targets that have not been written before.
+func (c *CopyOnWrite) copy(key wire.Key, bytes uint32, targets, released float64) int64 {
+	var exclusive int64
+	if c.db.elementsOf(key) == 0 {
+		exclusive = exclusiveBytes(int64(bytes))
+	}
+	entry, part := float64(PageBytes), float64(max(PageBytes, int64(bytes)-exclusive))
 	if bytes > embstrLimit {
 		entry *= 2
 	}
+	exclusive = int64(targets * float64(exclusive))
 	c.exclusiveCopied += exclusive
-	copied := c.entries.write(entry) + c.values.write(part) + int64(float64(exclusive)*(1-released))
+	copied := c.entries.write(targets*entry) + c.values.write(targets*part) + int64(float64(exclusive)*(1-released))
 	c.peak = max(c.peak, c.entries.copied+c.values.copied+int64(float64(c.exclusiveCopied)*(1-released)))
 	return copied
+}
+
+// ProjectCopyOnWrite returns the peak memory that a child of the given owner would copy if it ran for the given
+// seconds, while each key is written at its rate per second. The child may release the pages that it has saved.
+// The DB must have an [Index].
+func (db *DB) ProjectCopyOnWrite(view *slots.Table, owner slots.Owner, rates []float64, seconds float64,
+	releases bool) (peak int64) {
+
+	c := db.Fork(view, owner)
+	for slot := range slots.In(slots.Ranges(view, owner)...) {
+		db.EachKeyIn(slot, func(key wire.Key) {
+			if rates[key] == 0 {
+				return
+			}
+			targets := c.targets(key)
+			writes, released := rates[key]*seconds/targets, 0.0 // for each target
+			if releases {                                       // This puts the result within 12% of the peak of (1 - exp(-writes t))(1 - t).
+				released = 6 / (writes + 8)
+			}
+			bytes := db.Values[key] / max(1, db.elementsOf(key))
+			peak += c.copy(key, bytes, targets*sim.AtLeastOne(writes), released)
+		})
+	}
+	return peak
 }
 
 // Active reports whether c is tracking a fork. It is false for the zero value.

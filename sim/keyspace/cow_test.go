@@ -45,3 +45,18 @@ func TestCopyOnWrite(t *testing.T) {
 		}
 	}
 }
+
+// Redis 7.0 with 3.6 million keys of 1 KB copied 2.2 GB during 700,000 random SETs. The test is a tenth of that size.
+func TestCopyOnWriteOfSample(t *testing.T) {
+	const keys, writes, want = 100_000, 70_000, 220e6
+	k := &Keys{Dataset: Dataset{Count: keys, Values: slices.Repeat([]uint32{1000}, keys),
+		Samples: []Sample{{End: keys, Weight: 3.6}}}, Overhead: Overhead{Key: 72}}
+	db := New(k, 0, 0)
+	c, draws := db.Fork(slots.SingleOwner(0), 0), sim.NewStream(1, "keys")
+	for i := range uint64(writes) {
+		c.Write(wire.Key(sim.Below(draws.At(i), keys)), 1000, 0)
+	}
+	if got := float64(c.PeakBytes()); math.Abs(got/want-1) > 0.1 {
+		t.Errorf("copied %.0f MB, want %.0f", got/1e6, want/1e6)
+	}
+}

@@ -143,6 +143,16 @@ func (n *Node) fork(at sim.Time, bytes int64) sim.Time {
 	return at
 }
 
+// ProjectCopyOnWrite returns the peak copy-on-write memory of a snapshot that starts now, in bytes, given the writes
+// per second to each key. It returns 0 for a replica. The node must have a maxmemory.
+func (n *Node) ProjectCopyOnWrite(rates []float64) int64 {
+	if !n.repl.state.Primary {
+		return 0
+	}
+	seconds := transferTime(n.db.snapshotBytes(), n.env.SnapshotRate).Seconds()
+	return n.db.keys.ProjectCopyOnWrite(n.router.view, n.router.shard, rates, seconds, n.env.Behavior.ChildFreesMemory)
+}
+
 // startBgsaveForReplication forks a child that writes a snapshot for the replicas.
 func (n *Node) startBgsaveForReplication(at sim.Time) sim.Time {
 	c := &n.child

@@ -159,7 +159,8 @@ func checkFinite(v reflect.Value, path string) string {
 
 // unbounded lists the shares that can exceed 100%. Redis checks maxmemory before a write and not after it, and
 // bandwidth exceeds the baseline during a burst.
-var unbounded = []metric.ID{metric.MemoryNeeded, metric.MemoryUtilizationMax, metric.NICBaselineLoadMax}
+var unbounded = []metric.ID{metric.MemoryNeeded, metric.MemoryUtilizationMax, metric.MemoryContainerMax,
+	metric.NICBaselineLoadMax}
 
 var percentage = regexp.MustCompile(`\d+(\.\d+)?%`)
 

@@ -114,6 +114,29 @@ func evictsLater(q *query) bool {
 		})
 }
 
+// FullestContainer returns the node whose data and copy-on-write memory add up to the most, and both amounts in
+// bytes. If the nodes fork by themselves, their next fork counts whether or not the run reaches it.
+func (r *Run) FullestContainer() (node int, data, copied float64) {
+	c := &r.cl.Config
+	if c.MemoryLimit == 0 || c.Node.Maxmemory == 0 {
+		return 0, 0, 0
+	}
+	var writes []float64
+	if c.Node.Forks() && c.SustainedRates != nil {
+		writes = c.SustainedRates(func(_ int, command wire.Command) bool { return command.Writes() })
+	}
+	for i, n := range r.cl.Nodes {
+		own := n.Usage().CopyOnWriteMax
+		if writes != nil {
+			own = max(own, n.ProjectCopyOnWrite(writes))
+		}
+		if used := max(r.nodes.memory(i), r.projections[i].used); used+float64(own) > data+copied {
+			node, data, copied = i, used, float64(own)
+		}
+	}
+	return node, data, copied
+}
+
 // BufferGrowth returns the rate, in bytes per second, at which the output buffers of node i grow
 // at the end of the run. It returns 0 if they are small.
 func (r *Run) BufferGrowth(i int) float64 {

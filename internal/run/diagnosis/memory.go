@@ -30,6 +30,14 @@ var (
 	}, detectOutOfMemory)
 
 	_ = define(Rule{
+		Name:    rule.CopyOnWrite,
+		Title:   "copy-on-write memory",
+		Area:    result.NodeMemory,
+		Metrics: metric.About(metric.AboutContainer),
+		Doc:     "a node's data and the pages that it copies during a snapshot use too much of its container's memory",
+	}, detectCopyOnWrite)
+
+	_ = define(Rule{
 		Name:      rule.Eviction,
 		Title:     "eviction",
 		Area:      result.NodeMemory,
@@ -162,6 +170,16 @@ func detectOutOfMemory(p *pass) {
 		i, _, _ = p.highest(func(i int) float64 { return p.s.Nodes[i].Memory })
 		p.report(result.Minor, refs(p.nodeRef(i)), "the fullest primary needs %s", ofMaxmemory("needed", needed)).
 			describeData(p, i)
+	}
+}
+
+func detectCopyOnWrite(p *pass) {
+	i, data, copied := p.FullestContainer()
+	limit := float64(p.cl.Config.MemoryLimit)
+	if data+copied > limit || p.missedOn(metric.MemoryContainerMax) != nil {
+		p.report(result.Failing, refs(p.nodeRef(i)),
+			"%s holds %s of data and copies %s during a snapshot, in a container of %s",
+			p.name(i), size("data", data), size("copied", copied), size("limit", limit))
 	}
 }
 

@@ -448,6 +448,7 @@ func (p *runSpec) assemble(seed uint64, dumps []cluster.Dump, cuts []sim.Time) (
 		KeySets: p.keySets, KeyRates: p.keyRates(s.InitialRate), SustainedRates: p.keyRates(s.SustainedRate),
 	}
 	c.Node.ExtraData = s.Cluster.ExtraData
+	c.MemoryLimit = s.Node.MemoryLimit
 	c.Keys.Missing, c.Keys.ExpireAt = p.missingKeys(seed), p.expireAt(seed)
 	c.Cuts = append(collect.BucketBoundaries(&c, p.quantities), cuts...)
 	if peak, ok := s.PeakWindow(); ok {

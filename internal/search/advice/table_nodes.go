@@ -133,7 +133,7 @@ var memoryMitigations = []mitigation{{
 	},
 }, {
 	name:         "more-memory",
-	fixes:        causes{rule.OutOfMemory, rule.Eviction, rule.EvictedData},
+	fixes:        causes{rule.OutOfMemory, rule.Eviction, rule.EvictedData, rule.CopyOnWrite},
 	when:         "maxmemory is set, and is below what the node type offers, if there is one",
 	change:       "give each node more memory",
 	tradeOff:     "data that grows without bound fills it again",
@@ -242,7 +242,7 @@ var persistenceMitigations = []mitigation{{
 	},
 }, {
 	name:         "smaller-nodes",
-	fixes:        causes{rule.Fork, rule.Loading, rule.ResyncLoop},
+	fixes:        causes{rule.Fork, rule.Loading, rule.ResyncLoop, rule.CopyOnWrite},
 	when:         "each primary holds a large data set",
 	change:       "divide the data among four times as many primaries",
 	addsCapacity: true,
