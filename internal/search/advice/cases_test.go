@@ -23,6 +23,10 @@ var smallCases = map[string]adviceCase{
 		`slo = ["p99{workload: w} < 8ms"]
 workload.job = { kind = "burst", keys = "j:%d", count = 9000, size = 9000, from = "210ms", every = "24h",
 	command = "set", workers = 32, pipeline = 100 }`},
+	"memory that fills after the run": {isQuick: true, works: "expire-keys eviction", file: second + standalone +
+		`node = { maxmemory = "20MB", maxmemory_policy = "volatile-lru" }
+workload.w = { kind = "keys", purpose = "cache", keys = "k:%d", count = 5000, prefill = 0.1, value_size = "20KB",
+	mix.set = 1, rate = "20/s" }`},
 	"long TTL": {works: "expire-keys", file: `duration = "4s"
 node = { maxmemory = "2MB", maxmemory_policy = "noeviction" }
 workload.w = { kind = "keys", keys = "k:%d", count = 50_000, prefill = 0, value_size = "20KB", ttl = "1h",

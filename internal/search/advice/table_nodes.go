@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"hotslot/internal/metric"
 	"hotslot/internal/patch"
 	"hotslot/internal/rule"
 	"hotslot/internal/run/ranking"
@@ -117,10 +118,11 @@ var memoryMitigations = []mitigation{{
 	apply: eachCulprit(func(p *problem) edit {
 		w, ttl := p.culprit, roundDuration(p.scaled(p.timeToFill().Seconds()/2, 0.5))
 		// A shorter TTL causes more misses than eviction does, so it is only for writes that fail.
-		isTooLong := w.TTL.IsZero() || w.TTL.Mean() > ttl && p.failsWith("OOM")
+		isTooLong := w.TTL.IsZero() || w.TTL.Mean() > ttl && p.rejectsWrites()
+		hasNewKeys := w.HasMissingKeys() || !w.TTL.IsZero()
 		return p.onCulprit(set("ttl", ttl).
 			plus(replaceCommands(w, map[string]string{"set": "setex", "mset": "setex"}))).
-			onlyIf(shareOf(w, named("set setex psetex mset")) > 0 && w.HasMissingKeys() && isTooLong && ttl > 0)
+			onlyIf(shareOf(w, named("set setex psetex mset")) > 0 && hasNewKeys && isTooLong && ttl > 0)
 	}),
 }, {
 	name:     "protect-queues",
@@ -169,7 +171,7 @@ var memoryMitigations = []mitigation{{
 		if onlyVolatile {
 			policy = "volatile-lru"
 		}
-		e := set("node.maxmemory_policy", policy).onlyIf(p.failsWith("OOM") && policy != p.Node.MaxmemoryPolicy)
+		e := set("node.maxmemory_policy", policy).onlyIf(p.rejectsWrites() && policy != p.Node.MaxmemoryPolicy)
 		// Eviction does not trim a growing collection, but deletes all of it.
 		e = e.onlyIf(onlyVolatile || !p.has(rule.GrowingCollection))
 		e = e.assumingIf(p.anyWorkload(func(w *scenario.Workload) bool {
@@ -197,6 +199,12 @@ func (p *problem) lengthThatFits(w *scenario.Workload) int {
 		length *= 10
 	}
 	return length
+}
+
+// rejectsWrites reports whether writes fail for lack of memory, in the run or too soon after it.
+func (p *problem) rejectsWrites() bool {
+	later := p.outcome.SLO.Find(result.Quantity{Metric: metric.MemoryTimeToFull})
+	return p.failsWith("OOM") || later != nil && later.Verdict == result.Fail
 }
 
 // timeToFill returns how long the run lasts before writes fail for lack of memory.
