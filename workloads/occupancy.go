@@ -39,6 +39,15 @@ func (p Popularity) DistinctKeys(count int, operations float64) (keys float64) {
 	return keys
 }
 
+// Renewals estimates how often the TTL of a key has been set since it last expired, on average over count keys, given
+// the number of operations that set one during one TTL. The result may be +Inf.
+func (p Popularity) Renewals(count int, operations float64) (mean float64) {
+	for _, b := range p.bands(count) {
+		mean += float64(b.keys / float64(count) * (sim.Exp(operations*b.share/b.keys) - 1))
+	}
+	return mean
+}
+
 // HitRatio estimates the share of hits in a cache of count keys that is filled on each miss and never evicts, given
 // the number of reads during one TTL. Each miss of a key is followed by as many hits as it gets reads in a TTL.
 func (p Popularity) HitRatio(count int, reads float64) (ratio float64) {

@@ -216,11 +216,8 @@ func (s *Settings) KeySet(group []*Workload) cluster.KeySet {
 		set.IsSequential = set.IsSequential || writes && (isJob || w.Popularity.Kind == "sequential")
 		set.HasWeightedTags = set.HasWeightedTags || len(w.TagWeights) > 0
 	}
-	t := s.trafficOf(group...)
-	if t.maxLength > 0 {
-		full := *s.busiest(group, func(t keyTraffic) float64 { return t.creates })
-		full.Elements = t.maxLength
-		set.MaxBytes = s.bytesPerKey(&full)
+	if first.Resizes() {
+		set.MaxBytes = s.maxCollectionBytes(group)
 	}
 	isCached := s.Origin.Enabled() && first.Kind != workloads.KindCounter
 	switch {
@@ -236,6 +233,27 @@ func (s *Settings) KeySet(group []*Workload) cluster.KeySet {
 	}
 	set.Stated = min(1, set.Stated*s.effectOfTTLs(group))
 	return set
+}
+
+// maxCollectionBytes returns the mean size at which the collections of group stop growing, because they are trimmed
+// or expire. It returns 0 if they do not stop.
+func (s *Settings) maxCollectionBytes(group []*Workload) float64 {
+	const endless = 1e9 // elements
+	t := s.trafficOf(group...)
+	writer := *s.busiest(group, func(t keyTraffic) float64 { return t.creates })
+	length := cmp.Or(float64(t.maxLength), endless)
+	if t.timed > 0 {
+		renewals := writer.Popularity.Renewals(countOf(writer), t.keySeconds)
+		if len(writer.Script) == 0 { // A collection also grows until some command gives it its first TTL.
+			renewals++
+		}
+		length = min(length, renewals*t.creates/t.timed)
+	}
+	if length == endless {
+		return 0
+	}
+	writer.Elements = max(1, int(length))
+	return s.bytesPerKey(&writer) * length / float64(writer.Elements)
 }
 
 // effectOfTTLs returns the factor by which the strategy's TTLs change the keys that the writes of group keep alive.

@@ -21,7 +21,7 @@ type KeySet struct {
 	// Settles reports whether the run starts with only the keys that the writes keep alive, if anything writes them.
 	Settles  bool
 	Expires  bool    // a workload or the origin gives the keys a TTL
-	MaxBytes float64 // size to which a growing collection is trimmed, or 0
+	MaxBytes float64 // mean size at which its collections stop growing, or 0
 }
 
 // An Outlook describes the data of one node at the end of the measured interval, and what becomes of it.

@@ -81,6 +81,9 @@ func TestMemoryThatFillsLater(t *testing.T) {
 	const filling = `[a]; keys = "k:%d"; count = 2000; prefill = 0.1; rate = "10/s"; `
 	const set, setex = filling + `mix = { set = 1 }`, filling + `mix = { setex = 1 }; ttl = "1h"`
 	const list = `[a]; keys = "log"; type = "list"; rate = "100/s"; mix = { lpush = 1 }`
+	// Each list has exp(ttl/1s) elements on average.
+	const expiring = `[a]; keys = "l:%d"; count = 100; type = "list"; rate = "200/s"; arrivals = "constant"
+		mix = { lpush = 0.5, expire = 0.5 }; ttl = `
 	const stream = `[a]; keys = "log"; type = "stream"; rate = "100/s"; mix = { xadd = 1 }; max_length = `
 	for _, test := range []struct {
 		policy, slo, workload string
@@ -97,6 +100,8 @@ func TestMemoryThatFillsLater(t *testing.T) {
 		{"allkeys-lru", "memory.utilization.max < 50%", set, result.Fail},
 		{"allkeys-lru", "memory.utilization.max from 0s to 1s < 50%", set, result.Pass},
 		{"volatile-lru", "errors.rate < 0.1%", list + `; arrivals = "constant"`, result.Fail},
+		{"noeviction", "errors.rate < 0.1%", expiring + `"1s"`, result.Pass},
+		{"noeviction", "errors.rate < 0.1%", expiring + `"5s"`, result.Fail},
 		{"volatile-lru", "errors.rate < 0.1%", stream + `500; arrivals = "constant"`, result.Pass},
 		{"volatile-lru", "errors.rate < 0.1%", stream + `5000; arrivals = "constant"`, result.Fail},
 	} {
