@@ -60,7 +60,7 @@ func cutTemplate(template string) (before, after string, err error) {
 	case strings.Count(template, "%d") != 1:
 		return "", "", fmt.Errorf("tag template %q: %%d must occur once", template)
 	case strings.Contains(template, "}"):
-		return "", "", fmt.Errorf("tag template %q: must not contain '}'; write it without the enclosing braces",
+		return "", "", fmt.Errorf("tag template %q: must not contain '}'; write only the text between the braces",
 			template)
 	}
 	return before, after, nil
