@@ -172,7 +172,7 @@ func VerdictNote(s *result.Strategy, q result.Quantity) string {
 		return "meets SLO"
 	case s.SLO.Verdict != result.Fail:
 		return "inconclusive"
-	case s.IsSaturated() && !s.Errors.MostlyFails():
+	case s.Overloaded && !s.Errors.MostlyFails():
 		return "misses: overloaded"
 	case missesErrors && !isShown, s.Errors.MostlyFails():
 		return "misses: " + text.Percent(s.Errors.Rate) + " errors" + soleKind(s.Errors)

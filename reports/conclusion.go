@@ -53,21 +53,11 @@ func describeOutcome(s *result.Strategy) string {
 		return verdict + ": it does not recover within the run"
 	case s.Errors.MostlyFails():
 		return verdict + ": " + text.Percent(s.Errors.Rate) + " of operations fail" + topErrorClause(s)
-	case t.Caps(metric.Overloaded) && !s.IsSaturated() && hangingShare(s) > s.Unanswered()/2:
-		return verdict + ": " + text.Percent(hangingShare(s)) + " of operations still hang when the run ends"
 	case t.Caps(metric.Overloaded):
 		return verdict + ": it cannot keep up with the load"
 	default:
 		return verdict + " on " + objectiveName(t) + ": " + formatObjective(s, t)
 	}
-}
-
-// hangingShare returns the share of the operations of s that count as errors because they have no reply at the end.
-func hangingShare(s *result.Strategy) float64 {
-	if s.Errors.Kinds[result.Unanswered] == 0 {
-		return 0
-	}
-	return s.Errors.Rate * s.Errors.Kinds[result.Unanswered] / s.Errors.Count()
 }
 
 // mainMiss returns the objective that best explains why s does not meet the SLO, or nil.

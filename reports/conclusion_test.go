@@ -33,19 +33,15 @@ func TestConclusion(t *testing.T) {
 	far := row("b", result.Fail, 5000, 3, 0)
 	idle := passes("a", 3, 0)
 	idle.TradeOffs = []result.TradeOff{{Kind: result.WorkloadOff, Subject: "reports"}}
-	hung := row("now", result.Fail, 1, 3, 100)
-	hung.SLO.Thresholds[0].Quantity.Metric = metric.Overloaded
-	hung.Errors = result.Errors{Rate: 0.12, Kinds: map[string]float64{result.Unanswered: 60, "CLUSTERDOWN": 10}}
-	lossy := hung
-	lossy.Errors.Kinds = map[string]float64{result.Unanswered: 1, "TIMEOUT": 69}
+	overloaded := row("now", result.Fail, 1, 3, 100)
+	overloaded.SLO.Thresholds[0].Quantity.Metric = metric.Overloaded
 	type rows = []result.Strategy
 	for _, test := range []struct {
 		rows rows
 		want string
 	}{
 		{rows{now}, "now misses the SLO on P99: 9.00 ms."},
-		{rows{lossy}, "now misses the SLO: it cannot keep up with the load."},
-		{rows{hung}, "now misses the SLO: 10% of operations still hang when the run ends."},
+		{rows{overloaded}, "now misses the SLO: it cannot keep up with the load."},
 		{rows{row("now", result.Inconclusive, 900, 3, 0)}, "now is inconclusive."},
 		{rows{now, passes("a", 3, 100), passes("b", 6, 200)}, "a lowers the P99 from 9.00 ms to 900 µs."},
 		{rows{now, passes("a", 6, 250)}, "a lowers the P99 from 9.00 ms to 900 µs. The price: $150 more per month."},

@@ -49,9 +49,6 @@ func describeFault(s *result.Strategy, f *result.Fault, failed string) string {
 	if tail := explainTail(f.Tail); f.Recovered && tail != "" {
 		clauses = append(clauses, tail)
 	}
-	if f.Recovered && f.LateFailuresS > 0 {
-		clauses = append(clauses, "operations from the outage still time out at "+text.Seconds(f.LateFailuresS))
-	}
 	if after := stateAfter(s, f); after != nil && f.Recovered {
 		clauses = append(clauses, "afterward, "+strings.Join(after, ", and "))
 	}

@@ -111,7 +111,7 @@ func isRising(s *result.Strategy, q result.Quantity) bool {
 	if w := s.Workload(q.Selector["workload"]); w != nil {
 		latency = &w.Latency
 	}
-	isLeftOut := q.OutsideOutages && !q.KeepsUnfinished && s.Accounting.Fault != nil && !s.Accounting.Fault.Recovered
+	isLeftOut := q.OutsideOutages && s.Accounting.Fault != nil && !s.Accounting.Fault.Recovered
 	return q.IsLatency() && !q.HasWindow() && latency.Rising && !isLeftOut
 }
 

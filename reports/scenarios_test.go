@@ -46,7 +46,7 @@ func TestFiguresAgreeAndAppearOnce(t *testing.T) {
 		want       counts
 	}{
 		{"the peak of a node that dies", "hot-primary-dies", nil,
-			counts{`at 99% CPU`: 1, `(?m)  99%$`: 1, `overloaded`: 0}},
+			counts{`(?m)  99%$`: 1, `overloaded`: 0}},
 		{"the steady load of a node that dies", "hot-primary-dies", []string{steps, "", "500/s", "4k/s"},
 			counts{`(?m)  (79|80|81)%$`: 1, `overloaded`: 0}},
 		{"the same load without the crash", "hot-primary-dies", []string{steps, "", "500/s", "4k/s", kill, harmless},
@@ -71,7 +71,7 @@ func TestFiguresAgreeAndAppearOnce(t *testing.T) {
 		{"a failing workload", "cross-slot", nil,
 			counts{`FAILING|failing workloads|CROSSSLOT errors|errors in`: 0, `% \(CROSSSLOT\)`: 1, `checkout`: 1}},
 		{"lost writes", "empty-restart", nil, counts{`LOST WRITES`: 1, `TRADE-OFFS`: 0}},
-		{"an overload", "scripts", nil, counts{`(?m)^✗  baseline .* ms and rising`: 1, `(?m)^(RESULT|✓).*rising`: 0,
+		{"an overload", "scripts", nil, counts{`(?m)^✗  baseline .* m?s and rising`: 1, `(?m)^(RESULT|✓).*rising`: 0,
 			`(?m)^Failed: the SLO is missed by baseline`: 1}},
 		{"a declared miss", "scripts", []string{baseline, declared + "[assertions]\nfaster = ['p99 < baseline']"},
 			counts{`(?m)^✗  baseline`: 1, `(?m)^1 of 2 strategies meets the SLO, as the file expects`: 1,

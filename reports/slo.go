@@ -1,6 +1,8 @@
 package reports
 
 import (
+	"fmt"
+
 	"hotslot/internal/metric"
 	"hotslot/internal/text"
 	"hotslot/result"
@@ -31,12 +33,12 @@ func listDeciding(slo *result.SLO) string {
 		all = append(all, t.Expr+describeMeasured(t))
 	}
 	if slo.Verdict == result.Inconclusive {
-		for _, event := range slo.Unfinished {
-			all = append(all, "the event "+event+" (still in progress when the run ends)")
+		for _, u := range slo.Unfinished {
+			all = append(all, fmt.Sprint(u.Kind, " ", u.Name, ", for which the run ends too early"))
 		}
-		for _, job := range slo.UnfinishedJobs {
-			all = append(all, "the job "+job+" (unfinished when the run ends; raise duration)")
-		}
+	}
+	if slo.NeededS > 0 {
+		return fmt.Sprintf("%s; try --duration %.0fs", text.List(all), slo.NeededS)
 	}
 	return text.List(all)
 }

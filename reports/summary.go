@@ -197,10 +197,8 @@ func formatThroughput(s *result.Strategy) string {
 		return served + ", growing backlog"
 	case s.Peak == nil && s.Throughput.Mean < s.Offered && served != text.Rate.Number(s.Offered):
 		return text.Compact.Mean(s.Throughput) + " of " + text.Rate.Number(s.Offered)
-	case s.IsSaturated():
-		return served + ", overloaded"
 	}
-	return served
+	return served + ", overloaded"
 }
 
 // formatP99 formats the P99 of all operations of s, at the peak if there is one.

@@ -9,6 +9,8 @@ type Accounting struct {
 	Failures []FailureCount `json:"failures" seeds:"by Rule"`
 	Events   []EventRecord  `json:"events" seeds:"by Event"` // in the order of the scenario
 	Fault    *Fault         `json:"fault,omitempty"`         // nil if no node or link failed
+
+	Unfinished []Unfinished `json:"unfinished,omitempty" seeds:"by Subject"`
 }
 
 // A Profile says what the main thread of one node did. It describes the node that delayed
@@ -45,9 +47,12 @@ type FailureCount struct {
 type EventRecord struct {
 	Event   string  `json:"event"`
 	Trigger Trigger `json:"trigger,omitzero" seeds:"some"` // zero if it never began
-	// Unfinished is the number of seeds in which the run ended before the event had begun or,
-	// for a slot migration or rolling restart, before it had ended.
-	Unfinished int `json:"unfinished_seeds,omitzero" seeds:"sum"`
+}
+
+// An Unfinished is an event, or a workload with steps, a ramp or a job, for which a run ends too early.
+type Unfinished struct {
+	Subject Ref     `json:"subject"`
+	UntilS  float64 `json:"until_s" seeds:"max"` // time since the start of the run that it is likely to need
 }
 
 // A Period is a span of time, in seconds since the start of the run.
@@ -94,15 +99,14 @@ type Fault struct {
 	// If some seeds do not recover, the story is that of those seeds.
 	Recovered        bool `json:"recovered"`
 	UnrecoveredSeeds int  `json:"unrecovered_seeds,omitzero" seeds:"sum"`
+	// Permanent reports whether the run ends in an outage that neither a failover nor a later event can end.
+	Permanent bool `json:"permanent,omitzero" seeds:"some"`
 	// RecoveryS is the time that the longest outage lasts, which is the metric recovery_time. Without a
 	// recovery, it is the time from the start of the last outage until the end of the run.
 	RecoveryS float64 `json:"recovery_s"`
 	Tail      Tail    `json:"tail,omitzero"` // of the longest outage
-	// LateFailuresS is the time until which operations from an outage keep failing after it has ended, because of
-	// a long timeout. It is 0 if none do.
-	LateFailuresS float64 `json:"late_failures_until_s,omitzero" seeds:"max"`
 	// FinalErrorRate is the share of the operations that fail in the last FinalS of the run. It is 0 if
-	// service recovers, or if it is unknown because operations are still unanswered.
+	// service recovers.
 	FinalErrorRate float64 `json:"final_error_rate,omitzero"`
 	FinalS         float64 `json:"final_s,omitzero"` // about a tenth of RecoveryS
 	// Outages lists the separate outages in order. With several seeds, it is from the run that has the most.

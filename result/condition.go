@@ -148,8 +148,6 @@ type Quantity struct {
 	Window   Window            `json:"window,omitzero"`
 	// the outages are left out; there is no Window then
 	OutsideOutages bool `json:"outside_outages,omitzero"`
-	// with OutsideOutages, an outage that lasts until the end of the run is not left out
-	KeepsUnfinished bool `json:"keeps_unfinished,omitzero"`
 
 	// WorstCase asks for +Inf instead of a value that the end of the run cut short. It is
 	// used while a condition is evaluated, and is never set in a result.

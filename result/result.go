@@ -1,5 +1,5 @@
 // Package result defines the outcome of a scenario as plain data, and its JSON
-// encoding, hotslot.result/4. Every report is rendered from a [Result], so a saved
+// encoding, hotslot.result/5. Every report is rendered from a [Result], so a saved
 // result can be reported again without a new run.
 //
 // The JSON encoding of a Result is stable, but most of this package's Go API is not; see
@@ -35,7 +35,7 @@ import (
 )
 
 // Schema identifies the JSON format of a [Result].
-const Schema = "hotslot.result/4"
+const Schema = "hotslot.result/5"
 
 // A Result is the outcome of running every strategy of a scenario with every seed.
 type Result struct {

@@ -1,18 +1,21 @@
 package result
 
-import "slices"
+import (
+	"slices"
+	"time"
+)
 
 // An SLO holds the thresholds by which a strategy is judged, and their results. Nothing else decides
 // whether a strategy is acceptable.
 type SLO struct {
-	// Verdict is Fail if any threshold fails. Otherwise it is Inconclusive if any threshold is, or if an
-	// event or a job is unfinished. It is empty for a strategy that was not run.
+	// Verdict is Fail if any threshold fails. Otherwise it is Inconclusive if any threshold is, or if something
+	// is unfinished. It is empty for a strategy that was not run.
 	Verdict    Verdict     `json:"verdict,omitzero"`
 	Thresholds []Threshold `json:"thresholds"` // the scenario's own, followed by the defaults
-	// events, such as a migration, that were still in progress when a run ended
-	Unfinished []string `json:"unfinished_events,omitempty"`
-	// workloads whose [Job] was unfinished in some run
-	UnfinishedJobs []string `json:"unfinished_jobs,omitempty"`
+	// Unfinished lists the events, and the workloads with steps, a ramp or a job, for which some run ended too early.
+	Unfinished []Ref `json:"unfinished,omitempty"`
+	// NeededS is a duration in seconds that should be enough, if the verdict is inconclusive for lack of time.
+	NeededS float64 `json:"needed_duration_s,omitzero"`
 	// inputs, such as the load, that are [Invented] and make every threshold inconclusive
 	Invented []string `json:"invented_inputs,omitempty"`
 	// Distance is the product of the factors by which the mean values exceed their limits, or 1 if none does.
@@ -64,4 +67,12 @@ func (r *Result) Lead() *Strategy {
 		return all[1]
 	}
 	return nil
+}
+
+// NeededDuration returns the longest [SLO.NeededS] of any strategy, or 0 if no verdict waits for a longer run.
+func (r *Result) NeededDuration() (d time.Duration) {
+	for i := range r.Strategies {
+		d = max(d, time.Duration(r.Strategies[i].SLO.NeededS*float64(time.Second)))
+	}
+	return d
 }

@@ -75,13 +75,6 @@ func (s *Strategy) Unanswered() float64 {
 	return max(s.Errors.Rate, 1-s.Throughput.Mean/s.Offered)
 }
 
-// IsSaturated reports whether s is overloaded for lack of capacity. [Strategy.Overloaded] also holds if operations
-// go unanswered because a node is dead or out of reach.
-func (s *Strategy) IsSaturated() bool {
-	p := s.Problem()
-	return s.Overloaded && len(s.Uncovered) == 0 && (p == nil || p.Area != Topology)
-}
-
 // NoOperations reports whether no operation fell within the measured time, so that the
 // strategy's throughput and latency say nothing about the cluster.
 func (s *Strategy) NoOperations() bool {

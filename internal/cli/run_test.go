@@ -229,7 +229,7 @@ func TestFormats(t *testing.T) {
 			}
 			var results []struct{ Schema string }
 			err := json.Unmarshal([]byte(out), &results)
-			if err == nil && (len(results) != n || results[0].Schema != "hotslot.result/4") {
+			if err == nil && (len(results) != n || results[0].Schema != "hotslot.result/5") {
 				err = fmt.Errorf("results %v", results)
 			}
 			return err

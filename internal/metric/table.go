@@ -93,7 +93,7 @@ var (
 		Description: "workloads in which most operations fail",
 	})
 	Unanswered = define(Info{
-		Name: "unanswered", Label: "operations that never completed",
+		Name: "unanswered", Label: "unanswered operations",
 		Topic: AboutOverload, Selectors: byWorkload,
 	})
 	CrossSlotCount = define(Info{

@@ -33,6 +33,8 @@ type Abridgment struct {
 	AllKeys bool
 	// WithoutRare leaves out what is too rare for the duration: pauses, snapshots, bursts and commands.
 	WithoutRare bool
+	// IsExcerpt means that the run is not meant to reach every step, event and job, and is judged without them.
+	IsExcerpt bool
 	// SlotLoads, if not nil, takes the place of the pilot run for cluster.balance = "load". See [Cluster.PlaceByLoad].
 	SlotLoads []int64
 
@@ -73,6 +75,9 @@ func (a *Abridgment) apply(s *Settings) {
 		s.Duration = time.Duration(math.Ceil(float64(s.Duration) / n))
 	}
 }
+
+// IsExcerpt reports whether s has [Abridgment.IsExcerpt].
+func (s *Scenario) IsExcerpt() bool { return s.input.variant.IsExcerpt }
 
 func (w *Workload) leaveOutCommands(commands []wire.Command) {
 	if commands == nil {
@@ -160,9 +165,9 @@ func (w *Workload) leaveOutRare(d time.Duration) {
 // If node CPU is the only resource that can saturate, Preview divides both the load and
 // the CPU speed by n, and slower is n. Otherwise it shortens the run, and slower is 1.
 func (s *Scenario) Preview(n float64) (preview *Scenario, slower float64, err error) {
-	a := Abridgment{slowMotion: n}
+	a := Abridgment{IsExcerpt: true, slowMotion: n}
 	if slices.ContainsFunc(s.Strategies, func(s Strategy) bool { return !canRunInSlowMotion(&s.Settings) }) {
-		a = Abridgment{shorter: n}
+		a = Abridgment{IsExcerpt: true, shorter: n}
 	}
 	if preview, err = s.Apply(Variant{Abridgment: a}); err != nil {
 		return nil, 0, err

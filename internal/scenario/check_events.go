@@ -4,7 +4,6 @@ import (
 	"maps"
 	"slices"
 	"strings"
-	"time"
 
 	"hotslot/internal/scenario/schema"
 	"hotslot/internal/scenario/threshold"
@@ -44,7 +43,7 @@ func (b *binder) checkEvents(tree *value, s *Settings) {
 		if !e.When.Never() { // a disabled event may refer to nodes that do not exist
 			b.checkSelectors(t, s, e)
 			b.checkAction(t, s, e)
-			b.checkTime(tree, t, s, e)
+			b.checkRepetition(t, s, e)
 			b.checkEndedEvent(t, s.Events, e)
 		}
 	}
@@ -107,21 +106,15 @@ func (b *binder) checkAction(t *value, s *Settings, e *fault.Event) {
 	b.failIf(e.MovesSlots() && itself, do, "the source and target are the same node. Choose different nodes")
 }
 
-// checkTime validates an event's repetition and rejects an event scheduled after the
-// run ends. Late events are allowed if a flag set the duration or warm-up.
-func (b *binder) checkTime(tree, t *value, s *Settings, e *fault.Event) {
-	flag := strings.HasPrefix(tree.at("duration").file, "--") || strings.HasPrefix(tree.at("warmup").file, "--")
+// checkRepetition validates the interval and the number of an event's occurrences.
+func (b *binder) checkRepetition(t *value, s *Settings, e *fault.Event) {
 	end := s.Warmup + s.Duration
-	known := e.When.After == "" && e.When.Alert == nil && e.When.At != sim.Never
 	c := &e.Random
 	b.failIf(c.MaxCount > 0 && !t.has("every"), t.at("repeat"),
 		`requires a repeat interval. Set every = "10s", for example`)
 	b.failIf(t.has("every") && c.Every.Mean() <= 0, t.at("every"), "the interval must be greater than 0")
 	b.failIf(c.MaxCount == 0 && c.Every.Mean() > 0 && end/c.Every.Mean() > fault.MaxOccurrences, t.at("every"),
 		"the action would repeat more than %d times. Use a longer interval, or set repeat", fault.MaxOccurrences)
-	b.failIf(known && !flag && e.When.At >= sim.Time(end), t.at("at"),
-		`%v is not before the end of the run (%v including warm-up). Use an earlier time, or "never"`,
-		time.Duration(e.When.At), end)
 }
 
 // checkSelectors rejects selectors that refer to nonexistent targets.

@@ -19,11 +19,7 @@ func (w *Workload) Broadcasts() bool { return slices.Contains(w.Sent(), wire.PUB
 func (s *Settings) PeakRate(w *Workload) float64 {
 	switch {
 	case w.IsClosedLoop():
-		costs, _ := s.Node.CostModel() // checked when the scenario was loaded
-		cycle := max(time.Microsecond, w.ThinkTime.Mean()+2*s.Network.MinLatency())
-		pipeline := float64(max(1, w.Pipeline))
-		return min(float64(w.Workers)/cycle.Seconds(), float64(float64(s.Cluster.MaxNodes())*costs.GetsPerSecond())) *
-			pipeline
+		return s.fullSpeedRate(w)
 	case !w.Every.IsZero():
 		return w.MeanBurstRate()
 	case w.Recording != nil && w.Rate == 0:
@@ -37,6 +33,18 @@ func (s *Settings) PeakRate(w *Workload) float64 {
 		rate = max(rate, w.Ramp.To)
 	}
 	return rate
+}
+
+// fullSpeedRate returns about the most operations per second that the workers of w can complete. They are limited by
+// their round trips, and by the nodes that have their keys, for which no command is cheaper than a small GET.
+func (s *Settings) fullSpeedRate(w *Workload) float64 {
+	costs, _ := s.Node.CostModel() // checked when the scenario was loaded
+	cycle := max(time.Microsecond, w.ThinkTime.Mean()+2*s.Network.MinLatency())
+	depth, nodes := max(1, w.Pipeline), min(s.Cluster.Primaries, max(1, w.StoredKeys()))
+	if s.ReadFromOf(w).UsesReplicas() {
+		nodes *= 1 + s.Cluster.Replicas.Max()
+	}
+	return min(float64(w.Workers)*float64(depth)/cycle.Seconds(), float64(nodes)*costs.PipelinedGetsPerSecond(depth))
 }
 
 // InitialRate returns the rate in ops/s that w has had for a long time when the run begins. For a closed loop,

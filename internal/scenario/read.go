@@ -95,6 +95,8 @@ type input struct {
 	root    *value // the parsed text
 	options Options
 	variant Variant
+
+	minDuration time.Duration // see [Scenario.Extended]
 }
 
 // load builds the scenario. If earlier is not nil, it is from another load of the same file, and saves reading
@@ -124,6 +126,9 @@ func (in input) load(earlier *shared) (*Scenario, error) {
 	}
 	if l.hasTooManyErrors() || len(s.Strategies) == 0 && len(l.errs) > 0 {
 		return nil, l.errs.orNil()
+	}
+	if len(l.errs) == 0 {
+		l.extendDurations(in.minDuration)
 	}
 	if in.variant.Name == "" { // These are about the file's own strategies.
 		l.checkSuppliedRecordings()

@@ -10,9 +10,6 @@
 // and the JSON Schema. Constraints that involve several settings are in checks.go,
 // check_events.go and workload.go. Loading does not stop at the first problem: the
 // returned [Errors] gives the line and setting of each one.
-//
-// The package does not check whether an event triggered by another event fires before
-// the run ends.
 package scenario
 
 import (

@@ -113,6 +113,40 @@ func (s *Settings) operations() (n float64) {
 	return n
 }
 
+// WorkRate returns the work that w causes per simulated second at its highest rate; see [Settings.Work].
+func (s *Settings) WorkRate(w *Workload) float64 {
+	const perJob, perMessage = 3, 0.3
+	each := float64(w.BatchSize())
+	for _, pages := range w.Pages {
+		each = max(each, float64(pages))
+	}
+	if w.ConsumerProtocol() != nil {
+		each *= perJob
+	}
+	each += float64(perMessage * float64(w.Subscribers+w.Copies-1))
+	if w.Broadcasts() {
+		each += float64(perMessage * float64(s.Cluster.MaxNodes()))
+	}
+	return float64(s.PeakRate(w)*each) + float64(w.ReadRate*float64(w.Shards))
+}
+
+// Work returns the size of one run, in operations. A multi-key operation counts once for each key. Setting up keys
+// and running the cluster bus count as the operations that take as long to simulate.
+func (s *Settings) Work() float64 {
+	const keysPerOperation, linksPerOperation = 20, 4
+	nodes := float64(s.Cluster.MaxNodes())
+	rate, keys := float64(nodes*nodes/linksPerOperation), 0.0
+	for i := range s.Workloads {
+		w := &s.Workloads[i]
+		rate += float64(s.WorkRate(w) * s.MeanShareOfPeak(w))
+		if length := s.Warmup + s.Duration; w.Every.Mean() > length {
+			rate += float64(w.Size) / length.Seconds()
+		}
+		keys += float64(w.StoredKeys())
+	}
+	return float64(rate*(s.Warmup+s.Duration).Seconds()) + keys/keysPerOperation
+}
+
 // A memoryEstimate breaks down the simulator's memory use for one run, in bytes. The
 // per-item sizes were measured with the Go runtime.
 type memoryEstimate struct {

@@ -144,6 +144,7 @@ func defaultSLO(s *Settings, strategy string) (all []threshold.Threshold) {
 	add(isOpenLoop, metric.Overloaded, "== 0")
 	add(hasLoad, metric.P99, when+"< 1s")
 	add(len(s.Workloads) > 1, metric.WorkloadsFailing, when+"== 0")
+	add(hasLoad && hasOutage, metric.Unanswered, "== 0") // Their callers do not recover with the service.
 	add(hasLoad && mustKeepWrites, metric.LostWrites, "== 0")
 	add(buffersWrites && crashesClient && !mustKeepWrites, metric.BufferLost, "== 0") // lost_writes includes it
 	add(hasFault, metric.RecoveryTime, "< 60s")

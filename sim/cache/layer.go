@@ -210,16 +210,16 @@ func (l *Layer) dropWrittenKeys(req *Request) {
 // hit answers a read from the local cache.
 func (l *Layer) hit(now sim.Time, req *Request, copy uint32) {
 	done := l.env.Backend.UseCPU(now, req.Process, l.localOf(req).cfg.Cost)
-	if req.Recorder.Measuring(done) {
+	if req.Recorder.Measuring(now) {
 		req.Recorder.Measured.Hits++
 	}
-	l.recordStaleness(req.Recorder, now, done, copy)
+	l.recordStaleness(req.Recorder, now, copy)
 	l.finishLocally(req, now, done, wire.OK, Value{Copy: copy})
 }
 
 // recordStaleness counts a read as stale if copy was overwritten before the read started.
-func (l *Layer) recordStaleness(r *clientstats.Recorder, start, done sim.Time, copy uint32) {
-	if overwritten := l.env.Copies.Missed(copy); overwritten <= start && r.Measuring(done) {
+func (l *Layer) recordStaleness(r *clientstats.Recorder, start sim.Time, copy uint32) {
+	if overwritten := l.env.Copies.Missed(copy); overwritten <= start && r.Measuring(start) {
 		age := start.Sub(overwritten)
 		r.Measured.Stale++
 		r.Measured.StaleSeconds += age.Seconds()
@@ -308,7 +308,7 @@ func (l *Layer) finishWaiters(now sim.Time, flights *singleFlight, key wire.Key,
 			r.Measured.Coalesced++
 		}
 		if v.Copy != 0 {
-			l.recordStaleness(r, w.start, now, v.Copy)
+			l.recordStaleness(r, w.start, v.Copy)
 		}
 		l.finishLocally(&w.req, w.start, now, status, v)
 	}

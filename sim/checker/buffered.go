@@ -16,11 +16,10 @@ import (
 // if no attempt was executed. If several were, the writes belong to the last one that the client could have heard of.
 type BufferedWrites struct {
 	// Writes that have not reached a primary, by cause.
-	InCrashes  uint64                   // their process stopped
-	Failed     [wire.NumStatuses]uint64 // their flush failed with this status
-	Unanswered uint64                   // their flush is overdue at the end of the run
+	InCrashes uint64                   // their process stopped
+	Failed    [wire.NumStatuses]uint64 // their flush failed with this status
 
-	Hangs clientstats.Hangs // periods in which flushes hung
+	Hangs clientstats.Hangs // periods in which flushes hung before they succeeded
 
 	history  *WriteHistory
 	runEnd   sim.Time
@@ -91,7 +90,9 @@ func (b *BufferedWrites) retract(f *flush, execution position) {
 func (b *BufferedWrites) FlushEnded(id wire.OpID, end *clientstats.Outcome, isNil bool) {
 	f := b.flushes[id]
 	f.hasEnded, f.succeeded = true, end.Verdict == wire.OK
-	b.Hangs.AddFinished(end, b.runEnd, false)
+	if f.succeeded {
+		b.Hangs.Add(end.Start, min(end.At, b.runEnd))
+	}
 	wasResent := end.Commands > 1
 	switch {
 	case !f.succeeded:
@@ -145,7 +146,7 @@ func (b *BufferedWrites) restore(f *flush) {
 
 // Lost returns the number of buffered writes that never reached a primary.
 func (b *BufferedWrites) Lost() uint64 {
-	n := b.InCrashes + b.Unanswered
+	n := b.InCrashes
 	for _, failed := range b.Failed {
 		n += failed
 	}
@@ -193,15 +194,22 @@ func (c *Checker) PendingWrites() uint64 {
 	return n
 }
 
-// settleFlushes counts the writes of overdue flushes as lost, by the rule that counts an operation as unanswered.
-func (c *Checker) settleFlushes() {
-	b, longest := c.Buffered, c.longestUsualWait(c.Client.LocalCache.BackgroundRecorders())
+// eachPendingFlush calls f for each flush that was sent before the end of the measurement window and has not ended.
+func (c *Checker) eachPendingFlush(f func(wire.OpID)) {
 	c.Client.EachFlush(func(id wire.OpID) {
-		f := b.flushes[id]
-		b.Hangs.AddPending(f.Sent, b.runEnd, false)
-		if !f.isExecuted() && c.Span.IsOverdue(f.Sent, longest) {
-			b.lose(&f, &b.Unanswered)
-			b.longest = max(b.longest, c.Sched.Now().Sub(f.Since))
+		if c.Buffered.flushes[id].Sent < c.Span.To {
+			f(id)
+		}
+	})
+}
+
+// settleFlushes counts the writes of unanswered flushes as lost.
+func (c *Checker) settleFlushes() {
+	b := c.Buffered
+	c.eachPendingFlush(func(id wire.OpID) {
+		if f := b.flushes[id]; !f.isExecuted() {
+			b.lose(&f, &b.Failed[wire.Unanswered])
+			b.longest = max(b.longest, c.Span.To.Sub(f.Since))
 			b.flushes[id] = f
 		}
 	})

@@ -25,16 +25,20 @@ import (
 	"hotslot/sim/wire"
 )
 
-// A Checker observes one run. Call [Checker.Begin] before the run starts, and
-// [Checker.Finish] and [Checker.Check] after it ends.
+// A Checker observes one run. Call [Checker.Begin] before the run starts, [Checker.EndMeasurement] when the
+// arrivals stop, and [Checker.Finish] and [Checker.Check] after the run ends.
 type Checker struct {
 	*deployment.System
 	Settings
 	History  *WriteHistory
 	Buffered *BufferedWrites
 	Timeline Timeline
-	Outage   Outages  // set by Finish
 	Coverage Coverage // set by Check
+
+	// Set by EndMeasurement.
+	Outage    Outages
+	LongCycle time.Duration             // the longest event loop cycle in progress, if it exceeds 50 ms
+	Stranded  [wire.MaxWorkloads]uint64 // by workload, the operations that wait for a failed node or link
 
 	observers      []func(wire.Event)
 	queuedMessages int // messages still queued at the end of the run
@@ -168,13 +172,11 @@ func (c *Checker) Occupied(at sim.Time, node sim.ActorID) {
 	c.outages.set(at, slots.Owner(node), c.servedBy(int(node)))
 }
 
-// Finish finalizes the outages, lost writes and timeline. Call it once, at the end of the
+// Finish finalizes the lost writes and timeline. Call it once, at the end of the
 // run.
 func (c *Checker) Finish() {
 	end := c.Sched.Now()
 	c.countMessages()
-	c.resumeBlocked(end)
-	c.Outage = c.outages.settle(end)
 	c.settleFlushes()
 	if c.NoFaults {
 		c.Timeline.sort()

@@ -6,6 +6,7 @@ import (
 
 	"hotslot/sim"
 	"hotslot/sim/client"
+	"hotslot/sim/clientstats"
 	"hotslot/sim/slots"
 	"hotslot/sim/wire"
 )
@@ -47,15 +48,15 @@ func (c Cause) IsFault() bool { return c <= SlotUnassigned }
 
 // A Tally counts the failures that have one cause at one node.
 type Tally struct {
-	Failed      uint64        // operations and flushes that failed within the measurement window
+	Failed      uint64        // operations and flushes from the measurement window that failed
 	Flushes     uint64        // those of them that were flushes
 	Buffered    uint64        // writes in those flushes
 	Retried     uint64        // failed operations that had been retried
 	RetryTime   time.Duration // total time from the start of those operations to their failure
-	First, Last sim.Time      // times of the first and last of them
+	First, Last sim.Time      // when the first and the last of them failed or began to hang
+	FirstStart  sim.Time      // earliest time at which one of them started
 	LastStart   sim.Time      // latest time at which one of them started
 	Unavailable int           // calls of [Checker.SampleOutage] that found a slot unavailable
-	Hanging     uint64        // for StaleSlotMap, operations that hang at the end of the run but have not failed
 }
 
 // Operations returns the number of failures that the application saw as errors.
@@ -66,12 +67,14 @@ func (t *Tally) Add(other Tally) {
 	if other.Failed > 0 && (t.Failed == 0 || other.First < t.First) {
 		t.First = other.First
 	}
+	if other.Failed > 0 && (t.Failed == 0 || other.FirstStart < t.FirstStart) {
+		t.FirstStart = other.FirstStart
+	}
 	t.Last, t.Unavailable = max(t.Last, other.Last), t.Unavailable+other.Unavailable
 	t.LastStart = max(t.LastStart, other.LastStart)
 	t.Failed = t.Failed + other.Failed
 	t.Flushes += other.Flushes
 	t.Buffered += other.Buffered
-	t.Hanging = t.Hanging + other.Hanging
 	t.Retried = t.Retried + other.Retried
 	t.RetryTime = t.RetryTime + other.RetryTime
 }
@@ -120,19 +123,17 @@ func (c *Checker) Failures() [][NumCauses]Tally { return c.failures.tallies }
 
 // RecordFailure attributes a failed operation or flush to its cause.
 func (c *Checker) RecordFailure(f client.Failure) {
-	if f.Status != wire.Unanswered && !c.Meter.Measuring(f.At) {
+	if !c.Meter.Measuring(f.Start) {
 		return
 	}
-	one := Tally{Failed: 1, First: f.At, Last: f.At, LastStart: f.Start}
+	// How long an operation hangs before it fails depends only on the timeout, and says nothing about the cluster.
+	at := min(f.At, f.Start.Add(clientstats.HangTime), c.Span.To)
+	one := Tally{Failed: 1, First: at, Last: at, FirstStart: f.Start, LastStart: f.Start}
 	if f.ID.IsFlush() {
 		if f.Crashed {
 			return // See [BufferedWrites.InCrashes].
 		}
 		one.Flushes, one.Buffered = 1, uint64(c.Buffered.flushes[f.ID].Writes)
-	}
-	if f.Status == wire.Unanswered {
-		// It says when the cluster was in trouble, and not that the trouble lasted until the end of the run.
-		one.First, one.Last = f.Start, f.Start
 	}
 	if f.Retried && !f.ID.IsFlush() {
 		one.Retried, one.RetryTime = 1, f.At.Sub(f.Start)
@@ -140,32 +141,39 @@ func (c *Checker) RecordFailure(f client.Failure) {
 	b := c.failures.explain(&f)
 	c.failures.tally(b).Add(one)
 
-	streaks := c.failures.streaks[b.cause]
-	if n := len(streaks); n > 0 && one.First.Sub(streaks[n-1].Last) < time.Second {
-		streaks[n-1].Add(one)
-	} else {
-		c.failures.streaks[b.cause] = append(streaks, one)
-	}
+	streaks := slices.DeleteFunc(c.failures.streaks[b.cause], func(old Tally) bool {
+		isNear := one.First.Sub(old.Last) < time.Second && old.First.Sub(one.Last) < time.Second
+		if isNear {
+			one.Add(old)
+		}
+		return isNear
+	})
+	c.failures.streaks[b.cause] = append(streaks, one)
 }
 
-// Streaks returns the failures that have a cause. A new tally begins after each second without one.
+// Streaks returns the failures that have a cause, in no particular order. A second without any separates two tallies.
 func (c *Checker) Streaks(cause Cause) []Tally { return c.failures.streaks[cause] }
-
-// recordHanging notes an operation that hangs at the end of the run, if it was sent to the wrong node.
-// With a long timeout, that is the only sign of a stale slot map.
-func (t *failureTracker) recordHanging(f client.Failure) {
-	if b := t.explain(&f); b.cause == StaleSlotMap {
-		t.tally(b).Hanging++
-	}
-}
 
 // SampleOutage attributes the current outage, if there is one, to its cause. Calling it at
 // regular intervals explains outages even if clients wait them out instead of failing.
 func (c *Checker) SampleOutage() {
 	if c.outages.numDown > 0 {
-		slot := slots.Slot(slices.Index(c.outages.servers[:], 0))
-		c.failures.tally(c.failures.whyUnserved(c.failures.ownerOf(slot))).Unavailable++
+		c.failures.tally(c.failures.whyOutage()).Unavailable++
 	}
+}
+
+// NeedsOperator reports whether there is an outage that no failover can end, for lack of a replica or a quorum.
+func (c *Checker) NeedsOperator() bool {
+	if c.outages.numDown == 0 {
+		return false
+	}
+	cause := c.failures.whyOutage().cause
+	return cause == NoReplica || cause == NoQuorum
+}
+
+// whyOutage explains why the first unserved slot is so. There must be one.
+func (t *failureTracker) whyOutage() blame {
+	return t.whyUnserved(t.ownerOf(slots.Slot(slices.Index(t.outages.servers[:], 0))))
 }
 
 func (t *failureTracker) tally(b blame) *Tally {

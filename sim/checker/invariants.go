@@ -2,13 +2,11 @@ package checker
 
 import (
 	"fmt"
-	"math"
 
 	"hotslot/sim"
 	"hotslot/sim/keyspace"
 	"hotslot/sim/node"
 	"hotslot/sim/slots"
-	"hotslot/sim/wire"
 )
 
 // A Violation is an error that reports a broken invariant. It indicates a bug in the
@@ -52,7 +50,7 @@ func (c *Checker) checkOperations() string {
 	for _, r := range recorders {
 		if r != nil {
 			started += r.Started
-			finished += r.Started - r.InFlight() + r.Late
+			finished += r.Started - r.InFlight()
 		}
 	}
 	switch {
@@ -90,20 +88,15 @@ func (c *Checker) checkBreakdown() string {
 }
 
 // checkLittlesLaw checks Little's law: the time integral of the number of operations in flight
-// equals the sum of their latencies. The tolerance covers operations that are in flight at
-// either end of the measured interval.
+// equals the sum of their latencies.
 func (c *Checker) checkLittlesLaw() string {
-	span := c.Span.To.Sub(c.Span.From).Seconds()
 	for _, r := range c.Recorders {
-		if r.Measured.Failed != [wire.NumStatuses]uint64{} {
+		if r.Latency.Count() < r.Measured.Started {
 			continue // failed operations have no recorded latency
 		}
-		inFlight, latencies := float64(r.MeanInFlight()*span), r.Latency.Sum().Total().Seconds()
-		tolerance := float64(float64(r.InFlightAtStart())*r.Latency.Max().Seconds()) +
-			float64(float64(r.InFlight())*span)
-		if math.Abs(inFlight-latencies) > tolerance+float64(1e-6*latencies)+1e-9 {
-			return fmt.Sprintf("load %s: operations were in flight for %g s, but their latencies add up to %g s",
-				r.Name, inFlight, latencies)
+		if latencies := r.Latency.Sum().Total(); latencies != r.TimeInFlight {
+			return fmt.Sprintf("load %s: operations were in flight for %v, but their latencies add up to %v",
+				r.Name, r.TimeInFlight, latencies)
 		}
 	}
 	return ""

@@ -133,7 +133,9 @@ func (m *outageMeter) settle(end sim.Time) Outages {
 		}
 	}
 	m.Slots = m.affectedSlots.Len()
-	return m.Outages
+	settled := m.Outages
+	settled.Each = slices.Clone(m.Each) // The meter goes on while the last operations end.
+	return settled
 }
 
 // addUnserved adds slot to the list of slots that are unavailable at the end of the run.

@@ -57,7 +57,11 @@ func newConsumerPool(sched *sim.Scheduler[wire.Message], g *generator, client st
 	return p
 }
 
+// resumeAt schedules the next step of consumer i, unless the measurement has ended by then.
 func (p *consumerPool) resumeAt(at sim.Time, i int, step queue.Step) {
+	if at >= p.gen.recorder.To {
+		return
+	}
 	p.consumers[i].next = step
 	ref, m := p.sched.New()
 	*m = wire.Message{Kind: wire.MsgNextStep, Handle: uint32(i)}

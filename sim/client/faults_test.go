@@ -166,8 +166,10 @@ func runWithSilentNodes(c *golden.Case, cl *cluster.Cluster) {
 	to := network.Side{Processes: slices.Repeat([]bool{true}, cl.Config.Client.Processes)}
 	cl.Sched.Run(sim.Time(c.Duration("silent_from", 0)))
 	cut := cl.Net.AddFault(network.Fault{A: from, B: to, OneWay: true, Cut: true})
-	cl.Sched.Run(sim.Time(c.Duration("silent_until", cl.Config.Duration)))
-	cl.Net.RemoveFault(cut)
+	if until := c.Duration("silent_until", 0); until > 0 {
+		cl.Sched.Run(sim.Time(until))
+		cl.Net.RemoveFault(cut)
+	}
 }
 
 // extraCounts formats the retry, replication and cache counters that are not zero.

@@ -2,6 +2,7 @@ package client
 
 import (
 	"slices"
+	"time"
 
 	"hotslot/sim"
 	"hotslot/sim/wire"
@@ -153,4 +154,17 @@ func (c *Client) handleTimeout(now sim.Time, k call) {
 		}
 	}
 	c.abort(now, k, wire.Timeout)
+}
+
+// TimeLimit returns about the longest time that an operation can take before it fails, including its retries. It
+// counts only the waits that have a limit, and returns at most an hour.
+func (c *Config) TimeLimit() time.Duration {
+	if c.Deadline > 0 {
+		return min(c.Deadline, time.Hour)
+	}
+	var attempt time.Duration
+	for _, wait := range []time.Duration{c.Timeout, c.Pool.WaitTimeout, c.Pool.ConnectTimeout, c.RetryBackoffMax} {
+		attempt += min(wait, time.Hour)
+	}
+	return min(attempt*time.Duration(c.Retries+1), time.Hour)
 }

@@ -67,6 +67,14 @@ func (r *JobRecorder) End(n uint64, at sim.Time) {
 // returns 0 if there is none.
 func (r *JobRecorder) InProgress() time.Duration { return max(0, r.span.To.Sub(r.startOf(r.oldest))) }
 
+// Progress returns when the oldest burst that has not ended is due, and the share of its operations that have ended.
+func (r *JobRecorder) Progress() (due sim.Time, done float64) {
+	if len(r.open) > 0 {
+		done = float64(r.open[0].ended) / float64(r.schedule.Size())
+	}
+	return r.startOf(r.oldest), done
+}
+
 func (r *JobRecorder) startOf(burst uint64) sim.Time {
 	return r.schedule.Due(burst * r.schedule.Size())
 }

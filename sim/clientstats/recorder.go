@@ -8,7 +8,9 @@ import (
 )
 
 // A Recorder collects the results of one workload. Call Begin and End for every
-// operation. End may be called ahead of the simulation clock.
+// operation. End may be called ahead of the simulation clock, and after the end of the span.
+//
+// Latency and errors belong to the time at which an operation starts, and throughput to the time at which it ends.
 type Recorder struct {
 	Span
 	Name       string // name of the workload
@@ -20,29 +22,42 @@ type Recorder struct {
 	Latency  *Histogram // successful operations
 	Measured Measured
 
-	// Time series for the whole run, indexed by interval (see Span).
-	Series       []Window       // successful operations, by end time
-	ByStart      []Window       // successful operations, by start time; recorded only if not nil
+	// Time series for the whole span, indexed by interval.
 	Starts       []uint64       // operations started
-	Failures     []Failures     // failed operations, by end time; but see CountUnanswered
+	Series       []Window       // successful operations, by start time
+	Failures     []Failures     // failed operations, by start time
+	Ends         []Ends         // operations, by end time
+	ByEnd        []Window       // successful operations, by end time; recorded only if not nil
 	Redirections []Redirections // redirects, by the time the client received them
 
 	// Totals for the whole run.
-	Started   uint64                   // operations started
-	Succeeded uint64                   // operations that succeeded
-	Failed    [wire.NumStatuses]uint64 // operations that failed, by status
-	Late      uint64                   // operations that are known to end after the run
-	Hangs     Hangs                    // periods in which operations hung
+	Started        uint64                   // operations started
+	Succeeded      uint64                   // operations that succeeded
+	Failed         [wire.NumStatuses]uint64 // operations that failed, by status
+	SlowestFailure time.Duration            // longest time that one of those took
+	// Hangs holds the periods in which operations hung. It leaves out the failures of an open loop, because
+	// the length of their wait depends only on the client's timeout.
+	Hangs Hangs
 
-	starts, ends, redirects sim.Buckets // separate, because each caches its last lookup
+	// TimeInFlight is the total time that the measured operations took, once all of them have ended.
+	TimeInFlight time.Duration
 
-	// startedTime sums the time left in the measurement window when each operation
-	// started, and endedTime does the same for when each one ended. Their difference
-	// is the total time in flight.
-	startedTime, endedTime time.Duration
+	starts, series, ends, redirects sim.Buckets // separate, because each caches its last lookup
+}
 
-	pending        []uint32      // operations unfinished at the end of the run, by start interval
-	slowestFailure time.Duration // highest latency of any failed operation
+// Ends summarizes the operations that end in some period.
+type Ends struct {
+	Succeeded, Failed uint64
+	Slowest           time.Duration // highest latency of a success
+	Last              sim.Time      // time of the latest success, or 0
+}
+
+// Add merges o into e.
+func (e *Ends) Add(o Ends) {
+	e.Succeeded += o.Succeeded
+	e.Failed += o.Failed
+	e.Slowest = max(e.Slowest, o.Slowest)
+	e.Last = max(e.Last, o.Last)
 }
 
 // Failures counts failed operations by status.
@@ -51,9 +66,10 @@ type Failures [wire.NumStatuses]uint32
 // Redirections counts MOVED, ASK and TRYAGAIN replies.
 type Redirections struct{ Moved, Ask, TryAgain uint32 }
 
-// Measured holds the counters for the measurement window.
+// Measured holds the counters for the measurement window. An outcome counts if its operation started in the window.
 type Measured struct {
 	Started    uint64                   // operations started
+	Completed  uint64                   // operations that succeeded in the window, whenever they started
 	Failed     [wire.NumStatuses]uint64 // operations that failed, by status
 	Replies    [wire.NumStatuses]uint64 // error and redirect replies to individual commands
 	Ops        [wire.NumOpKinds]uint64  // operations that succeeded
@@ -85,9 +101,9 @@ func NewRecorder(s Span) *Recorder {
 	intervals := r.Intervals()
 	r.Latency = NewHistogram()
 	r.Series = make([]Window, intervals)
-	r.pending = make([]uint32, intervals)
+	r.Ends = make([]Ends, intervals)
 	r.Failures, r.Redirections = make([]Failures, intervals), make([]Redirections, intervals)
-	r.ends, r.redirects = r.starts, r.starts
+	r.series, r.ends, r.redirects = r.starts, r.starts, r.starts
 	return r
 }
 
@@ -109,8 +125,8 @@ func (r *Recorder) Begin(at sim.Time) {
 		return // No interval contains the end of the run.
 	}
 	r.Starts[r.starts.Index(at)]++
-	r.startedTime += r.To.Sub(max(at, r.From))
 	if at >= r.From {
+		r.TimeInFlight += r.To.Sub(at)
 		r.Measured.Started++
 	}
 }
@@ -127,40 +143,58 @@ type Outcome struct {
 
 // End records the outcome of an operation.
 func (r *Recorder) End(e *Outcome) {
-	if e.At.Sub(e.Start) > HangTime {
-		r.Hangs.AddFinished(e, r.To, r.ClosedLoop)
+	latency, succeeded := e.At.Sub(e.Start), e.Verdict == wire.OK
+	if latency > HangTime && (succeeded || r.ClosedLoop) {
+		r.Hangs.Add(e.Start, min(e.At, r.To))
+	}
+	if r.Measuring(e.Start) {
+		r.TimeInFlight -= r.To.Sub(e.At)
+	}
+	if succeeded {
+		r.recordSuccess(e, latency)
+	} else {
+		r.recordFailure(e, latency)
+	}
+}
+
+func (r *Recorder) recordSuccess(e *Outcome, latency time.Duration) {
+	r.Succeeded++
+	if e.Start >= r.To {
+		return
+	}
+	r.Series[r.series.Index(e.Start)].Record(latency)
+	if e.Start >= r.From {
+		r.Latency.Record(latency, &e.Breakdown)
+		r.Measured.Ops[e.Kind]++
+		r.Measured.Commands[e.Kind] += uint64(e.Commands)
+		r.Measured.RoundTrips += uint64(e.RoundTrips)
 	}
 	if e.At >= r.To {
-		r.Late++
-		r.pending[r.intervalOf(e.Start)]++
 		return
 	}
-	at := e.At
-	r.endedTime += r.To.Sub(max(at, r.From))
-	if e.Verdict != wire.OK {
-		r.slowestFailure = max(r.slowestFailure, e.At.Sub(e.Start))
-		r.Failed[e.Verdict]++
-		r.Failures[r.ends.Index(at)][e.Verdict]++
-		if at >= r.From {
-			r.Measured.Failed[e.Verdict]++
-		}
+	interval := r.ends.Index(e.At)
+	r.Ends[interval].Add(Ends{Succeeded: 1, Slowest: latency, Last: e.At})
+	if r.ByEnd != nil {
+		r.ByEnd[interval].Record(latency)
+	}
+	if e.At >= r.From {
+		r.Measured.Completed++
+	}
+}
+
+func (r *Recorder) recordFailure(e *Outcome, latency time.Duration) {
+	r.Failed[e.Verdict]++
+	r.SlowestFailure = max(r.SlowestFailure, latency)
+	if e.Start >= r.To {
 		return
 	}
-	latency := e.At.Sub(e.Start)
-	r.Succeeded++
-	w := &r.Series[r.ends.Index(at)]
-	w.Record(latency)
-	w.last = max(w.last, at)
-	if r.ByStart != nil {
-		r.ByStart[r.intervalOf(e.Start)].Record(latency)
+	r.Failures[r.series.Index(e.Start)][e.Verdict]++
+	if e.Start >= r.From {
+		r.Measured.Failed[e.Verdict]++
 	}
-	if at < r.From {
-		return
+	if e.At < r.To {
+		r.Ends[r.ends.Index(e.At)].Failed++
 	}
-	r.Latency.Record(latency, &e.Breakdown)
-	r.Measured.Ops[e.Kind]++
-	r.Measured.Commands[e.Kind] += uint64(e.Commands)
-	r.Measured.RoundTrips += uint64(e.RoundTrips)
 }
 
 // RecordError counts an error or redirect reply to a command.
@@ -196,35 +230,19 @@ func (r *Recorder) MergeProxy(proxy *Recorder) {
 	m.StaleMax = max(m.StaleMax, o.StaleMax)
 }
 
-// MeanInFlight returns the mean number of operations in flight during the measurement
-// window. By Little's law, this is the throughput times the mean latency.
-func (r *Recorder) MeanInFlight() float64 {
-	return float64(r.startedTime-r.endedTime) / float64(r.To.Sub(r.From))
-}
-
-// InFlightAtStart returns the number of operations in flight at the start of the
-// measurement window.
-func (r *Recorder) InFlightAtStart() uint64 {
-	n := r.Started - r.Measured.Started - (r.Succeeded - r.Latency.Count())
-	for v, failed := range r.Failed {
-		n -= failed - r.Measured.Failed[v]
-	}
-	return n
-}
-
-// InFlight returns the number of operations in flight at the end of the run, including
-// those that CountUnanswered counts as unanswered.
+// InFlight returns the number of operations that have begun and not ended.
 func (r *Recorder) InFlight() uint64 {
 	n := r.Started - r.Succeeded
 	for _, failed := range r.Failed {
 		n -= failed
 	}
-	return n + r.Failed[wire.Unanswered]
+	return n
 }
 
 // Add merges o into m.
 func (m *Measured) Add(o *Measured) {
 	m.Started += o.Started
+	m.Completed += o.Completed
 	for v := range m.Failed {
 		m.Failed[v] += o.Failed[v]
 		m.Replies[v] += o.Replies[v]

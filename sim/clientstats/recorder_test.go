@@ -79,26 +79,7 @@ func record(span Span, all []operation) *Recorder {
 	return r
 }
 
-// The mean must match a count taken at every nanosecond.
-func TestMeanInFlight(t *testing.T) {
-	rapid.Check(t, func(t *rapid.T) {
-		from := sim.Time(rapid.IntRange(0, runEnd-1).Draw(t, "from"))
-		all := operations(t)
-		present := 0
-		for at := from; at < runEnd; at++ {
-			for _, o := range all {
-				if o.start <= at && at < o.end {
-					present++
-				}
-			}
-		}
-		r := record(NewSpan(from, runEnd), all)
-		if got, want := r.MeanInFlight(), float64(present)/float64(runEnd-from); got != want {
-			t.Errorf("mean operations in flight = %v, want %v", got, want)
-		}
-	})
-}
-
+// Latency and errors count by the start of an operation, even if it ends after the run, and throughput by its end.
 func TestRecorderCounts(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		from := sim.Time(rapid.IntRange(0, runEnd-1).Draw(t, "from"))
@@ -107,32 +88,41 @@ func TestRecorderCounts(t *testing.T) {
 		want := NewRecorder(r.Span)
 		inFlight := uint64(0)
 		for _, o := range all {
-			measured := o.end >= from
+			isMeasured := o.start >= from && o.start < runEnd
 			want.Started++
 			if o.start < runEnd {
 				want.Starts[o.start/10]++
 			}
-			if o.start >= from && o.start < runEnd {
+			if isMeasured {
 				want.Measured.Started++
 			}
+			latency := o.end.Sub(o.start)
 			switch {
-			case o.end >= runEnd:
+			case o.end == sim.Never:
 				inFlight++
-				if o.end != sim.Never {
-					want.Late++
-				}
 			case o.status != wire.OK:
 				want.Failed[o.status]++
-				if measured {
+				if isMeasured {
 					want.Measured.Failed[o.status]++
+				}
+				if o.end < runEnd {
+					want.Ends[o.end/10].Failed++
 				}
 			default:
 				want.Succeeded++
-				w := &want.Series[o.end/10]
-				w.Record(o.end.Sub(o.start))
-				w.last = max(w.last, o.end)
-				if measured {
-					want.Latency.Record(o.end.Sub(o.start), &Breakdown{Network: o.end.Sub(o.start)})
+				if o.start < runEnd {
+					want.Series[o.start/10].Record(latency)
+				}
+				if o.end < runEnd {
+					ends := &want.Ends[o.end/10]
+					ends.Succeeded++
+					ends.Slowest, ends.Last = max(ends.Slowest, latency), max(ends.Last, o.end)
+				}
+				if o.end >= from && o.end < runEnd {
+					want.Measured.Completed++
+				}
+				if isMeasured {
+					want.Latency.Record(latency, &Breakdown{Network: latency})
 					want.Measured.Ops[o.kind]++
 					want.Measured.Commands[o.kind] += 3
 					want.Measured.RoundTrips += 2
@@ -142,13 +132,13 @@ func TestRecorderCounts(t *testing.T) {
 		checkEqual(t, "begun", r.Started, want.Started)
 		checkEqual(t, "done", r.Succeeded, want.Succeeded)
 		checkEqual(t, "failed", r.Failed, want.Failed)
-		checkEqual(t, "late", r.Late, want.Late)
 		checkEqual(t, "in flight", r.InFlight(), inFlight)
 		checkEqual(t, "measured", r.Measured, want.Measured)
 		checkEqual(t, "latencies", r.Latency.Sum(), want.Latency.Sum())
 		checkEqual(t, "succeeded", r.Latency.Count(), want.Latency.Count())
 		for i := range r.Starts {
 			checkEqual(t, "due in a bucket", r.Starts[i], want.Starts[i])
+			checkEqual(t, "ended in a bucket", r.Ends[i], want.Ends[i])
 			if r.Series[i] != want.Series[i] {
 				t.Errorf("the window starting at %d differs", i*10)
 			}
@@ -179,9 +169,9 @@ func TestCutAt(t *testing.T) {
 			if between(o.start) {
 				due[1]++
 			}
-			if between(o.end) && o.status == wire.OK {
+			if hasOutcome := between(o.start) && o.end != sim.Never; hasOutcome && o.status == wire.OK {
 				succeeded[1]++
-			} else if between(o.end) {
+			} else if hasOutcome {
 				failed[1]++
 			}
 		}

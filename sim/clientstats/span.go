@@ -11,7 +11,7 @@ import (
 // The whole run, including the warm-up, is divided into buckets of equal width. Each
 // bucket is one interval, unless SplitAt has split it into several.
 type Span struct {
-	From, To sim.Time      // measurement window; To is also the end of the run
+	From, To sim.Time      // measurement window; no operation of a workload starts after it
 	Bucket   time.Duration // bucket width
 	bounds   []sim.Time    // start of each interval, followed by the end of the last one
 }

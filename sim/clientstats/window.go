@@ -1,10 +1,6 @@
 package clientstats
 
-import (
-	"time"
-
-	"hotslot/sim"
-)
+import "time"
 
 // Each cell of a Window covers several cells of a Histogram.
 const (
@@ -19,7 +15,6 @@ type Window struct {
 	sum   time.Duration
 	count uint64
 	max   time.Duration
-	last  sim.Time // latest end time; set only in Recorder.Series
 }
 
 // Record adds a latency.
@@ -39,14 +34,9 @@ func (w *Window) Add(o *Window) {
 		w.cells[i] += n
 	}
 	w.count += o.count
-	w.last = max(w.last, o.last)
 	w.sum += o.sum
 	w.max = max(w.max, o.max)
 }
-
-// Last returns the end time of the latest operation in a window of [Recorder.Series],
-// or 0 if there is none.
-func (w *Window) Last() sim.Time { return w.last }
 
 // Count returns the number of latencies recorded.
 func (w *Window) Count() uint64 { return w.count }

@@ -22,6 +22,11 @@ import (
 func withOperations(times ...sim.Time) *Cluster {
 	c := Config{Topology: client.Topology{Primaries: 1}, Client: client.Config{Processes: 1},
 		Keys: keyspace.Dataset{Count: 1}, Duration: time.Millisecond - 1}
+	return withArrivals(c, times...)
+}
+
+// withArrivals returns the cluster for c, which starts an operation at each of the given times.
+func withArrivals(c Config, times ...sim.Time) *Cluster {
 	addClosedLoop(&c, 0, 0, func(uint64, *wire.Op) {})
 	c.Workloads[0].Arrivals = arrivalFunc(func() sim.Time {
 		if len(times) == 0 {
@@ -34,16 +39,17 @@ func withOperations(times ...sim.Time) *Cluster {
 	return New(c)
 }
 
-// A run includes its end time. An operation can still start at that time, but it is not
-// measured.
-func TestRunIncludesEndTime(t *testing.T) {
+// No operation starts at the end of the measurement or later, and the run goes on until the last one has ended.
+func TestRunFollowsTheLastOperation(t *testing.T) {
 	const end = sim.Time(time.Millisecond - 1)
-	cl := withOperations(end-1, end, end+1)
+	c := Config{Topology: client.Topology{Primaries: 1}, Client: client.Config{Processes: 1},
+		Keys: keyspace.Dataset{Count: 1}, Duration: time.Duration(end)}
+	c.Network.Latency = sim.Constant(time.Millisecond)
+	cl := withArrivals(c, end-1, end, end+1)
 	run(t, cl)
-	r := cl.Recorders[0]
-	if cl.Sched.Now() != end || r.Started != 2 || r.Measured.Started != 1 || r.Succeeded != 1 || r.Late != 1 {
-		t.Errorf("at %v: %d started, %d measured, %d done, %d late; want 2, 1, 1, 1",
-			cl.Sched.Now(), r.Started, r.Measured.Started, r.Succeeded, r.Late)
+	if r := cl.Recorders[0]; r.Started != 1 || r.Latency.Count() != 1 || r.Measured.Completed != 0 {
+		t.Errorf("%d started, %d have a latency, %d count as throughput; want 1, 1, 0",
+			r.Started, r.Latency.Count(), r.Measured.Completed)
 	}
 }
 

@@ -76,6 +76,7 @@ func (cl *Cluster) recordUnsentDumps() {
 			Text: "no reply: the run has already ended\r\n",
 		})
 	}
+	cl.pendingDumps = nil
 }
 
 // dump sends d to the nodes it selects and records their replies.

@@ -162,7 +162,7 @@ func TestRandomCacheConfigs(t *testing.T) {
 		if a.Sched.Fingerprint() != b.Sched.Fingerprint() {
 			t.Errorf("seed %d: two runs differ", seed)
 		}
-		open := randomBatchSize * (a.Recorders[0].InFlight() + a.Recorders[0].Late)
+		open := randomBatchSize * a.Recorders[0].InFlight()
 		kept, cached := a.History.LiveCopies(), cachedEntries(a.Client)
 		if kept < cached || uint64(kept) > uint64(cached)+open {
 			t.Errorf("seed %d: history tracks %d values for %d cache entries and %d pending operations", seed, kept,

@@ -52,7 +52,7 @@ func TestProxyCapacity(t *testing.T) {
 			})
 		run(t, cl)
 		r := cl.Recorders[0]
-		got := float64(r.Latency.Count()) / 0.3
+		got := float64(r.Measured.Completed) / 0.3
 		if math.Abs(got-want) > 0.01*want {
 			t.Errorf("%+v: %.0f ops/s, want %.0f", test, got, want)
 		}
@@ -191,7 +191,7 @@ func TestRandomProxyConfigs(t *testing.T) {
 		if a.Sched.Fingerprint() != b.Sched.Fingerprint() {
 			t.Errorf("seed %d: two runs differ", seed)
 		}
-		open := randomBatchSize * (a.Recorders[0].InFlight() + a.Recorders[0].Late)
+		open := randomBatchSize * a.Recorders[0].InFlight()
 		cached := cachedEntries(a.Client) + cachedEntries(a.Caller)
 		if kept := a.History.LiveCopies(); kept < cached || uint64(kept) > uint64(cached)+2*open {
 			t.Errorf("seed %d: history tracks %d values for %d cache entries and %d pending operations",

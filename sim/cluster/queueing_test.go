@@ -270,8 +270,8 @@ func checkLittlesLaw(t *testing.T, cl *Cluster) {
 	t.Helper()
 	for i, r := range cl.Recorders {
 		inFlight := float64(r.Latency.Sum().Total()) / float64(r.To.Sub(r.From))
-		if math.Abs(r.MeanInFlight()/inFlight-1) > 0.005 {
-			t.Errorf("workload %d: %.4f operations in flight, want %.4f by Little's law", i, r.MeanInFlight(), inFlight)
+		if got := float64(r.TimeInFlight) / float64(r.To.Sub(r.From)); math.Abs(got/inFlight-1) > 0.005 {
+			t.Errorf("workload %d: %.4f operations in flight, want %.4f by Little's law", i, got, inFlight)
 		}
 	}
 }

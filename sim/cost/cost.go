@@ -279,8 +279,12 @@ func exponential(mean time.Duration, uniform uint64) time.Duration {
 
 // GetsPerSecond returns the maximum throughput of the main thread for small,
 // unpipelined GETs.
-func (c *Model) GetsPerSecond() float64 {
+func (c *Model) GetsPerSecond() float64 { return c.PipelinedGetsPerSecond(1) }
+
+// PipelinedGetsPerSecond is like GetsPerSecond if each socket read brings depth commands, which must be at least 1.
+func (c *Model) PipelinedGetsPerSecond(depth int) float64 {
 	get := wire.Message{Command: wire.GET, Keys: 1, Size: 3}
-	each := c.Read + c.Commands[wire.GET].Of(&get) + c.SocketWrite(get.ReplyBytes())
-	return 1 / each.Seconds()
+	pipeline := c.Read + time.Duration(depth)*c.Commands[wire.GET].Of(&get) +
+		c.SocketWrite(int64(depth)*get.ReplyBytes())
+	return float64(depth) / pipeline.Seconds()
 }

@@ -65,7 +65,7 @@ func (t target) startRollout() {
 // continueRollout takes the next step of a rolling restart and schedules the one after it.
 func (s *Schedule) continueRollout(now sim.Time, event int) {
 	e, r := &s.Events[event], s.rollouts[event]
-	if r.done == len(r.nodes) {
+	if r.done == len(r.nodes) || r.phase == phasePrepare && now >= s.Span.To {
 		return
 	}
 	id, wait := r.nodes[r.done], rolloutPoll

@@ -79,8 +79,13 @@ func (j *job) trackTask(cmd *migration.AdminCommand) {
 
 // Finish counts the atomic tasks that are still running, or that ended after their tool had stopped polling,
 // because the servers carry on without it. Call it once, at the end of the run.
+//
+// A migration that ended after the measurement window, and therefore without load, counts as unfinished.
 func (o *Operator) Finish() {
 	for _, j := range o.jobs {
+		if j.Ended > o.Span.To {
+			j.Ended = sim.Never
+		}
 		for _, number := range j.tasks {
 			t := o.Nodes[0].Shared().AtomicTask(number)
 			j.recordTask(&t)

@@ -42,6 +42,13 @@ type Monitor struct {
 
 type slotCounts [slots.Count]uint64
 
+// Start makes the recorders keep what m needs. Call it before the run starts.
+func (m *Monitor) Start() {
+	for _, r := range m.Recorders {
+		r.ByEnd = make([]clientstats.Window, r.Intervals())
+	}
+}
+
 // Current returns the current sample, refreshing it if it is out of date. The next refresh
 // overwrites the result.
 func (m *Monitor) Current(now sim.Time) *Sample {
@@ -67,10 +74,8 @@ func (m *Monitor) sample(now sim.Time) {
 	from, to := m.Span.Between(sim.Time(first)*bucket, sim.Time(last)*bucket)
 	for _, r := range m.Recorders {
 		for i := from; i < to; i++ {
-			m.sum.Add(&r.Series[i])
-			for _, n := range r.Failures[i] {
-				failed += uint64(n)
-			}
+			m.sum.Add(&r.ByEnd[i])
+			failed += r.Ends[i].Failed
 		}
 	}
 	m.latest.Throughput = float64(m.sum.Count()) / length.Seconds()

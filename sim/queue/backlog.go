@@ -32,6 +32,8 @@ type Backlog struct {
 	queues  []jobs     // by key, or by consumer if the protocol fans out
 	longest []int      // by key, an upper bound on the length of a stream's queues
 	jobTime float64    // seconds of the measurement window spent waiting, summed over the jobs that have left
+
+	isFinished bool // see Finish
 }
 
 // An interval holds the results for one interval of a run.
@@ -167,6 +169,9 @@ func (b *Backlog) leave(at, addedAt sim.Time) {
 
 // recordStay records that a job was in a queue from one time to another.
 func (b *Backlog) recordStay(from, to sim.Time) {
+	if b.isFinished {
+		return
+	}
 	b.jobTime += b.span.Overlap(from, to).Seconds()
 	for i, last := b.span.IntervalAt(from), b.span.IntervalAt(to); i < last; i++ {
 		b.series[i].waiting.Record(b.span.EndOf(i).Sub(from))
@@ -218,6 +223,7 @@ func (b *Backlog) Finish() {
 		}
 	}
 	b.MaxDepth = max(b.MaxDepth, b.Depth)
+	b.isFinished = true
 }
 
 // MeanDepth returns the time average of Depth over the measurement window. Call it after

@@ -33,7 +33,7 @@ const (
 	ConnectionError        // the connection was refused or lost
 	Timeout                // client-side: no reply arrived in time
 	PoolExhausted          // client-side: no pooled connection became free in time
-	Unanswered             // the run ended before a reply arrived
+	Unanswered             // no reply arrived, although the run waited longer than any timeout
 	NumStatuses            // the number of statuses
 )
 

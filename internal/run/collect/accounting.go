@@ -11,9 +11,7 @@ import (
 	"hotslot/result"
 	"hotslot/sim"
 	"hotslot/sim/checker"
-	"hotslot/sim/clientstats"
 	"hotslot/sim/fault"
-	"hotslot/sim/operator"
 	"hotslot/sim/slots"
 	"hotslot/sim/wire"
 )
@@ -34,10 +32,7 @@ func (r *Run) OutageSeconds(t checker.Tally) float64 {
 func (r *Run) isOngoing(t checker.Tally) bool {
 	const gaps = 5
 	quiet := r.cl.Span.To.Sub(t.Last)
-	// the latest operations may not have timed out yet
-	pending := min(2*r.cl.Config.Client.Timeout, t.Last.Sub(t.First)/10, clientstats.HangTime)
-	return t.Failed > 0 &&
-		quiet <= max(pending, time.Duration(r.cl.Span.To)/100, gaps*t.Last.Sub(t.First)/time.Duration(t.Failed))
+	return t.Failed > 0 && quiet <= max(time.Duration(r.cl.Span.To)/100, gaps*t.Last.Sub(t.First)/time.Duration(t.Failed))
 }
 
 // eventRecords says what became of each scenario event, ignoring repeats.
@@ -51,10 +46,6 @@ func (r *Run) eventRecords() (all []result.EventRecord) {
 		if at != sim.Never {
 			record.Trigger = r.trigger(i)
 		}
-		// An alert that never fires is an outcome of the run, not a gap in it.
-		if r.WhyIncomplete(i) != "" && (at != sim.Never || e.When.Alert == nil) {
-			record.Unfinished = 1
-		}
 		all = append(all, record)
 	}
 	return all
@@ -65,7 +56,7 @@ func (r *Run) eventRecords() (all []result.EventRecord) {
 func (r *Run) WhyIncomplete(i int) string {
 	e := &r.cl.Config.Events[i]
 	if r.cl.Timeline.StartTimes[i] == sim.Never {
-		return r.timeline.whySkipped(&e.When)
+		return r.timeline.whySkipped(i)
 	}
 	if done, total := r.cl.Faults.RolloutProgress(i); done < total {
 		return fmt.Sprintf("%d of %d nodes had restarted and recovered when the run ended", done, total)
@@ -73,14 +64,12 @@ func (r *Run) WhyIncomplete(i int) string {
 	if !e.MovesSlots() {
 		return ""
 	}
-	all := r.cl.Operator.Migrations()
-	k := slices.IndexFunc(all, func(g *operator.Migration) bool { return g.Event == e.Name })
-	switch {
-	case k < 0:
+	switch g := r.timeline.migrationOf(e.Name); {
+	case g == nil:
 		return "no slot had moved when the run ended, because the new nodes were still joining"
-	case all[k].Ended == sim.Never:
+	case g.Ended == sim.Never:
 		return fmt.Sprintf("%d of %s had moved when the run ended",
-			all[k].Moved, english.Plural(all[k].Slots, "slot", ""))
+			g.Moved, english.Plural(g.Slots, "slot", ""))
 	}
 	return ""
 }
@@ -204,19 +193,6 @@ func (r *Run) faultStory(nodes []result.Node) *result.Fault {
 }
 
 func (r *Run) bucketStart(at sim.Time) sim.Time { return at - at%sim.Time(r.cl.Span.Bucket) }
-
-// operationsBetween estimates the number of operations that started in [from, to). Like the error
-// rate, it leaves out those whose outcome is still open at the end of the run.
-func (r *Run) operationsBetween(from, to sim.Time) float64 {
-	begin, end := r.bucketStart(from), min(r.cl.Span.To, r.bucketStart(to).Add(r.cl.Span.Bucket))
-	started := float64(r.clients.all.started(begin, end)) * ratio(float64(to-from), float64(end-begin))
-	if to < r.cl.Span.To {
-		return started
-	}
-	succeeded := r.clients.all.window(begin, end)
-	decided := succeeded.Count() + r.clients.all.failedIn(begin, end, "") // the others may still succeed
-	return min(float64(decided), started)
-}
 
 // unprotectedPrimaries returns the number of running primaries that own slots, have no running
 // replica, and belong to a shard that started out with one.

@@ -35,13 +35,14 @@ func newClientStats(cl *cluster.Cluster, all []Workload, workloadOf []int) *clie
 		cs.groups[workloadOf[i]].add(r)
 		cs.groups[workloadOf[i]].job = r.Job
 		cs.all.add(r)
+		if !r.ClosedLoop {
+			stranded := cl.Stranded[cl.Config.Workloads[i].Number]
+			cs.groups[workloadOf[i]].stranded += stranded
+			cs.all.stranded += stranded
+		}
 	}
 	for _, r := range cl.Client.LocalCache.BackgroundRecorders() { // Flushes and fills are not operations.
 		cs.all.Retries += r.Measured.Retries
-	}
-	cs.all.addUnanswered()
-	for i := range cs.groups {
-		cs.groups[i].addUnanswered()
 	}
 	return cs
 }
@@ -115,7 +116,7 @@ func (cs *clientStats) peakConnectRate() float64 {
 	return peakRate(r, r.From, max(1, time.Second/r.Bucket)*r.Bucket)
 }
 
-// p99 returns the P99 latency of the operations that succeeded in [from, to), in
+// p99 returns the P99 latency of the successful operations that started in [from, to), in
 // microseconds.
 func (cs *clientStats) p99(from, to sim.Time) result.Mean {
 	w := cs.all.window(from, to)
@@ -191,14 +192,12 @@ func (cs *clientStats) series(g *group, buckets int) result.Series {
 	for i := range buckets {
 		from := sim.Time(i) * sim.Time(span.Bucket)
 		to := min(from.Add(span.Bucket), span.To)
-		var w clientstats.Window
 		answered := 0.0
 		for _, f := range replies {
-			w.Add(f.windows[f.latencyBucket[i]])
 			answered += f.replies[i]
 		}
 		s.Throughput = append(s.Throughput, ratio(answered, to.Sub(from).Seconds()))
-		g.eachUnanswered(from, to, w.Record)
+		w := g.window(from, to)
 		s.P99 = append(s.P99, micros(w.Quantile(0.99)))
 		s.Errors = append(s.Errors, perSecond(g.failedIn(from, to, ""), from, to))
 		a := g.redirects(from, to)

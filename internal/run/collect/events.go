@@ -11,6 +11,7 @@ import (
 	"hotslot/result"
 	"hotslot/sim"
 	"hotslot/sim/fault"
+	"hotslot/sim/operator"
 	"hotslot/sim/serverstats"
 	"hotslot/sim/slots"
 	"hotslot/sim/wire"
@@ -149,65 +150,54 @@ func (q *query) busUtilization() []float64 {
 	})
 }
 
-// whySkipped explains why an event scheduled for w did not occur. It returns "" if the
-// event was disabled or depends on another skipped event.
-func (tl *timeline) whySkipped(w *fault.When) string {
-	const late = "it was scheduled after the end of the run"
-	happened := func(name string) (exists, occurred bool) {
-		i := slices.IndexFunc(tl.cl.Config.Events, func(e fault.Event) bool { return e.Name == name })
-		return i >= 0, i >= 0 && tl.cl.Timeline.StartTimes[i] != sim.Never
-	}
+// whySkipped explains why scenario event i did not occur. It returns "" if the event was disabled or depends on
+// another skipped event.
+func (tl *timeline) whySkipped(i int) string {
+	w := &tl.cl.Config.Events[i].When
+	_, isTimelineKind := wire.ParseEventKind(w.After)
+	isScenarioEvent := slices.ContainsFunc(tl.cl.Config.Events, func(e fault.Event) bool { return e.Name == w.After })
+	_, mayHaveOccurred := tl.eventTime(w.AfterEvent)
 	switch {
-	case w.Alert != nil && w.At == 0:
-		return "its condition was never met"
+	case tl.cl.Faults.DueTimes[i] != sim.Never:
+		return "it was scheduled after the end of the run"
 	case w.Alert != nil:
-		return "its condition was never met, or was met too late for its delay"
-	case w.At == sim.Never:
-		return ""
-	case w.After == "":
-		return late
+		return "its condition was never met"
+	case isTimelineKind && !isScenarioEvent && (w.AfterEvent == "" || mayHaveOccurred):
+		return fmt.Sprintf("it was waiting for %q, which never occurred", w.After)
 	}
-	if exists, occurred := happened(w.After); occurred {
-		return late
-	} else if exists {
-		return ""
-	}
-	from := sim.Time(0)
-	if w.AfterEvent != "" {
-		if _, occurred := happened(w.AfterEvent); !occurred {
-			return ""
-		}
-		from, _ = tl.eventTime(w.AfterEvent)
-	}
-	kind, _ := wire.ParseEventKind(w.After)
-	if _, occurred := tl.cl.Timeline.First(kind, from); occurred {
-		return late
-	}
-	return fmt.Sprintf("it was waiting for %q, which never occurred", w.After)
+	return ""
 }
 
-// eventEnd returns when the named scenario event, or the migration it started, ended.
-func (tl *timeline) eventEnd(name string) (sim.Time, bool) {
+// migrationOf returns the migration that the named scenario event has started, or nil.
+func (tl *timeline) migrationOf(event string) *operator.Migration {
 	for _, g := range tl.cl.Operator.Migrations() {
-		if g.Event == name {
-			return g.Ended, g.Ended != sim.Never
+		if g.Event == event {
+			return g
 		}
 	}
+	return nil
+}
+
+// activePeriod returns the time in which the named scenario event acts. For a migration, that excludes the wait
+// for new nodes to join. The period ends at [sim.Never] if the event does not. ok is false if it has not begun.
+func (tl *timeline) activePeriod(name string) (from, to sim.Time, ok bool) {
+	if g := tl.migrationOf(name); g != nil {
+		return g.Started, g.Ended, true
+	}
 	at, started := tl.eventTime(name)
-	lasts := eventDuration(&tl.cl.Config, name)
-	return at.Add(lasts), started && lasts > 0
+	if lasts := eventDuration(&tl.cl.Config, name); lasts > 0 {
+		return at, at.Add(lasts), started
+	}
+	return at, sim.Never, started
 }
 
 // windowBounds returns the start and end of w in this run. ok is false if w refers to an
 // event that did not occur.
 func (tl *timeline) windowBounds(w result.Window) (from, to sim.Time, ok bool) {
-	from, to, ok = resolveWindow(w, tl.eventTime)
 	if w.ToEnd {
-		at, over := tl.eventEnd(w.ToEvent)
-		to = tl.cl.Span.To
-		if over {
-			to = at
-		}
+		from, to, ok = tl.activePeriod(w.ToEvent)
+	} else {
+		from, to, ok = resolveWindow(w, tl.eventTime)
 	}
 	return max(0, from), min(to, tl.cl.Span.To), ok
 }

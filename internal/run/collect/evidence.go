@@ -2,10 +2,8 @@ package collect
 
 import (
 	"slices"
-	"time"
 
 	"hotslot/result"
-	"hotslot/sim"
 	"hotslot/sim/cluster"
 	"hotslot/sim/serverstats"
 	"hotslot/sim/slots"
@@ -29,12 +27,6 @@ func (r *Run) Slowest(workload string, quantile float64) (result.Breakdown, floa
 
 // FailedWith returns the number of operations that failed with a status.
 func (r *Run) FailedWith(status wire.Status) uint64 { return r.clients.all.failed(status.String()) }
-
-// LongestUnanswered returns the longest time that an operation without a reply has waited.
-func (r *Run) LongestUnanswered() (longest time.Duration) {
-	r.clients.all.eachUnanswered(0, sim.Never, func(waited time.Duration) { longest = max(longest, waited) })
-	return longest
-}
 
 // FanOut returns the number of commands that each read or write of workload i sends, whichever is
 // higher. If none succeeded, it estimates the number of slots in a batch from the first keys.

@@ -33,8 +33,8 @@ func (g *group) commandsPerOp(kind wire.OpKind) float64 {
 	return ratio(float64(g.Commands[kind]), float64(g.Ops[kind]))
 }
 
-// failedIn returns the number of operations that failed in [from, to) with the given error
-// code, or with any error if code is empty.
+// failedIn returns the number of operations that started in [from, to) and failed with the given
+// error code, or with any error if code is empty.
 func (g *group) failedIn(from, to sim.Time, code string) (n uint64) {
 	for r, i := range g.intervals(from, to) {
 		for v, failed := range r.Failures[i] {
@@ -59,10 +59,10 @@ func (g *group) failed(code string) (n uint64) {
 
 // A group aggregates the operations of one workload or of all workloads.
 type group struct {
-	recorders      []*clientstats.Recorder
-	latency        *clientstats.Histogram   // successful operations
-	withUnanswered *clientstats.Histogram   // also includes the time that unanswered operations have waited
-	job            *clientstats.JobRecorder // set if the group is one periodic workload
+	recorders []*clientstats.Recorder
+	latency   *clientstats.Histogram   // successful operations
+	stranded  uint64                   // open-loop operations that wait for a failed node when the arrivals stop
+	job       *clientstats.JobRecorder // set if the group is one periodic workload
 	clientstats.Measured
 
 	skipped []outage // left out of every window
@@ -99,46 +99,15 @@ func (g *group) add(r *clientstats.Recorder) {
 	g.Measured.Add(&r.Measured)
 }
 
-// addUnanswered computes g.withUnanswered.
-func (g *group) addUnanswered() {
-	g.withUnanswered = g.latency
-	if g.Failed[wire.Unanswered] == 0 {
-		return
-	}
-	g.withUnanswered = clientstats.NewHistogram()
-	g.withUnanswered.Add(g.latency)
-	g.eachUnanswered(0, sim.Never, func(waited time.Duration) {
-		g.withUnanswered.Record(waited, &clientstats.Breakdown{Client: waited})
-	})
-}
-
-// eachUnanswered calls f with the waiting time of each unanswered operation that started in
-// [from, to).
-func (g *group) eachUnanswered(from, to sim.Time, f func(waited time.Duration)) {
+// completed returns the number of operations that succeeded in [from, to).
+func (g *group) completed(from, to sim.Time) (n uint64) {
 	for r, i := range g.intervals(from, to) {
-		for range r.Failures[i][wire.Unanswered] {
-			f(r.MinWait(i))
-		}
-	}
-}
-
-// overdue returns the number of operations that started before the given time and, at the
-// end of the run, have waited longer than any completed operation took. They are either
-// unanswered or held up by a long event loop cycle.
-func (g *group) overdue(before sim.Time) (n uint64) {
-	longest := clientstats.MaxLatency(g.recorders)
-	for _, r := range g.recorders {
-		_, end := r.Between(0, before)
-		for i := range end {
-			if r.Overdue(i, longest) {
-				n += r.Pending(i)
-			}
-		}
+		n += r.Ends[i].Succeeded
 	}
 	return n
 }
 
-// window returns the latencies of the operations that succeeded in [from, to).
+// window returns the latencies of the successful operations that started in [from, to).
 func (g *group) window(from, to sim.Time) (w clientstats.Window) {
 	for r, i := range g.intervals(from, to) {
 		w.Add(&r.Series[i])
@@ -152,6 +121,19 @@ func (g *group) started(from, to sim.Time) (n uint64) {
 		n += startedIn(r, from, to)
 	}
 	return n
+}
+
+// inFlight returns the number of operations in flight at the start of each interval of span, followed by the number
+// at its end.
+func (g *group) inFlight(span *clientstats.Span) []int64 {
+	all := make([]int64, span.Intervals()+1)
+	for i := range span.Intervals() {
+		all[i+1] = all[i]
+		for _, r := range g.recorders {
+			all[i+1] += int64(r.Starts[i]) - int64(r.Ends[i].Succeeded+r.Ends[i].Failed)
+		}
+	}
+	return all
 }
 
 // startedIn returns the number of r's operations that started in [from, to). r may be nil.
@@ -177,30 +159,4 @@ func (g *group) redirects(from, to sim.Time) (sum clientstats.Redirections) {
 		}
 	}
 	return sum
-}
-
-// hasJobWorkers reports whether r belongs to a job with workers. Its operations in flight are not a backlog, because
-// their number is limited.
-func hasJobWorkers(r *clientstats.Recorder) bool { return r.Job != nil && r.ClosedLoop }
-
-// overloaded reports whether latency keeps growing. This requires a backlog of at least
-// 0.5% of all operations, and a matching increase in mean latency between the second and
-// the last quarter of the measured interval.
-func (g *group) overloaded() bool {
-	var backlog, started int64
-	for _, r := range g.recorders {
-		if !hasJobWorkers(r) {
-			backlog += int64(r.InFlight()) - int64(r.InFlightAtStart())
-		}
-		started += int64(r.Measured.Started)
-	}
-	if len(g.recorders) == 0 || backlog*200 < started {
-		return false
-	}
-	span := g.recorders[0].Span
-	length := span.To.Sub(span.From)
-	early := g.window(quarter(span.From, length, 1), quarter(span.From, length, 2))
-	late := g.window(quarter(span.From, length, 3), span.To)
-	silent := late.Count() == 0 && backlog >= minBurst // a single cycle spans the whole last quarter
-	return silent || late.Mean()-early.Mean() > length/2/200
 }

@@ -40,11 +40,8 @@ func IsRatio(id metric.ID) bool { return evaluations[id].denominator != nil }
 var evaluations = map[metric.ID]evaluation{
 	// Throughput and latency.
 	metric.Throughput: {
-		value: func(q *query) float64 { return float64(q.ops.latency.Count()) / MeasuredSeconds(q.cl) },
-		windowValue: func(q *query) float64 {
-			w := q.ops.window(q.from, q.to)
-			return perSecond(w.Count(), q.from, q.to)
-		},
+		value:       func(q *query) float64 { return float64(q.ops.Completed) / MeasuredSeconds(q.cl) },
+		windowValue: func(q *query) float64 { return perSecond(q.ops.completed(q.from, q.to), q.from, q.to) },
 	},
 	metric.OfferedLoad: {
 		value: func(q *query) float64 {
@@ -53,7 +50,7 @@ var evaluations = map[metric.ID]evaluation{
 		windowValue: func(q *query) float64 { return perSecond(q.ops.started(q.from, q.to), q.from, q.to) },
 	},
 	metric.Work:        {value: usefulWork},
-	metric.MeanLatency: latencyMetric(1, meanLatency, (*clientstats.Window).Mean),
+	metric.MeanLatency: latencyMetric(meanLatency, (*clientstats.Window).Mean),
 	metric.P50:         quantileMetric(metric.P50.Info().Quantile),
 	metric.P90:         quantileMetric(metric.P90.Info().Quantile),
 	metric.P95:         quantileMetric(metric.P95.Info().Quantile),
@@ -61,7 +58,6 @@ var evaluations = map[metric.ID]evaluation{
 	metric.P999:        quantileMetric(metric.P999.Info().Quantile),
 	metric.P9999:       quantileMetric(metric.P9999.Info().Quantile),
 	metric.MaxLatency: latencyMetric(
-		1,
 		func(h *clientstats.Histogram) float64 { return micros(h.Max()) },
 		(*clientstats.Window).Max,
 	),
@@ -626,15 +622,13 @@ func eventCountMetric(clusterKind, sentinelKind wire.EventKind) evaluation {
 
 // quantileMetric returns the metric for latency quantile p.
 func quantileMetric(p float64) evaluation {
-	return latencyMetric(p, func(h *clientstats.Histogram) float64 { return micros(h.Quantile(p)) },
+	return latencyMetric(func(h *clientstats.Histogram) float64 { return micros(h.Quantile(p)) },
 		func(w *clientstats.Window) time.Duration { return w.Quantile(p) })
 }
 
-// latencyMetric returns a latency metric that is determined by the fastest fraction p of the
-// operations. Unanswered operations count with the time they have waited so far. If most
-// operations fail, the value is the sentinel never, because the few successful operations
-// are not representative.
-func latencyMetric(p float64, value func(*clientstats.Histogram) float64,
+// latencyMetric returns a metric for the latency of the successful operations. If most operations fail, the
+// value is the sentinel never, because the few successful operations are not representative.
+func latencyMetric(value func(*clientstats.Histogram) float64,
 	inWindow func(*clientstats.Window) time.Duration) evaluation {
 
 	known := func(failed, all uint64, latency func() float64) float64 {
@@ -647,23 +641,12 @@ func latencyMetric(p float64, value func(*clientstats.Histogram) float64,
 		return latency()
 	}
 	return evaluation{
-		truncated: func(q *query) bool {
-			answered, waiting := q.ops.latency.Count(), q.ops.Failed[wire.Unanswered]
-			if q.HasWindow() || q.OutsideOutages {
-				w := q.ops.window(q.from, q.to)
-				answered, waiting = w.Count(), q.ops.failedIn(q.from, q.to, wire.Unanswered.String())
-			}
-			return waiting > 0 && clientstats.Rank(p, answered+waiting) > answered
-		},
 		value: func(q *query) float64 {
-			failed := q.ops.failed("") - q.ops.Failed[wire.Unanswered]
-			all := q.ops.withUnanswered
-			return known(failed, failed+all.Count(), func() float64 { return value(all) })
+			failed := q.ops.failed("")
+			return known(failed, failed+q.ops.latency.Count(), func() float64 { return value(q.ops.latency) })
 		},
 		windowValue: func(q *query) float64 {
-			w := q.ops.window(q.from, q.to)
-			q.ops.eachUnanswered(q.from, q.to, w.Record)
-			failed := q.ops.failedIn(q.from, q.to, "") - q.ops.failedIn(q.from, q.to, wire.Unanswered.String())
+			w, failed := q.ops.window(q.from, q.to), q.ops.failedIn(q.from, q.to, "")
 			return known(failed, failed+w.Count(), func() float64 { return micros(inWindow(&w)) })
 		}}
 }

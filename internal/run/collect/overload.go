@@ -1,8 +1,11 @@
 package collect
 
 import (
+	"math"
+	"slices"
 	"time"
 
+	"hotslot/sim/clientstats"
 	"hotslot/sim/cluster"
 	"hotslot/sim/serverstats"
 	"hotslot/sim/wire"
@@ -49,50 +52,62 @@ func (r *Run) overloaded() bool {
 		len(r.OverrunningJobs()) > 0
 }
 
-// FallsBehind reports whether the latency of operations keeps growing until the end of the run, or would
-// if clients did not give up.
+// FallsBehind reports whether the latency of some workload, or of all together, keeps growing until the end of the
+// run, or would if clients did not give up.
 func (r *Run) FallsBehind() bool {
-	return r.clients.all.overloaded() || r.clientsGiveUp() || r.clients.poolsExhausted() || r.clients.stalled() ||
-		r.clients.leavesUnserved(r.strandedByOutages())
+	fallsBehind := func(g group) bool { return r.backlogGrows(&g) || r.clientsGiveUp(&g) || r.poolsExhausted(&g) }
+	return fallsBehind(r.clients.all) || slices.ContainsFunc(r.clients.groups, fallsBehind)
 }
 
-// leavesUnserved reports whether more than 5% of the offered operations neither succeed nor fail in the
-// measured interval, apart from those excused. A few may always be in flight, however small the run is.
-func (cs *clientStats) leavesUnserved(excused uint64) bool {
-	const tolerance, inFlight = 0.05, 10
-	offered := float64(cs.offeredLoad(&cs.all) * MeasuredSeconds(cs.cl))
-	ended := float64(cs.all.latency.Count() + cs.all.failed("") + excused)
-	for _, r := range cs.all.recorders {
-		if hasJobWorkers(r) {
-			offered -= float64(r.InFlight())
+// backlogGrows reports whether the open-loop operations of a group pile up. Those that wait for a failed node do not
+// count, and neither does a backlog that has been cleared before, as that of a periodic burst has.
+//
+// The number in flight must grow by more than the standard deviation of a Poisson count, and by 5% of the operations
+// that start. If their latency rises to match, 0.5% is enough.
+func (r *Run) backlogGrows(of *group) bool {
+	const slight, obvious = 0.005, 0.05
+	span, g := &r.cl.Span, *of
+	g.recorders = slices.DeleteFunc(slices.Clone(g.recorders), func(r *clientstats.Recorder) bool { return r.ClosedLoop })
+	started, inFlight := float64(g.started(span.From, span.To)), g.inFlight(span)[span.IntervalAt(span.From):]
+	final := inFlight[len(inFlight)-1] - int64(g.stranded)
+	growth := float64(final - inFlight[0])
+	faults, _ := r.faults()
+	endsDuringFailover := len(faults) > 0 && r.cl.Outage.Uncovered > 0
+	if growth <= max(slight*started, math.Sqrt(started)) || endsDuringFailover {
+		return false
+	}
+	peak, outsideOutages := int64(0), g.without(r.outages())
+	for i, n := range inFlight[:len(inFlight)-1] {
+		if !outsideOutages.skips(g.recorders[0], span.IntervalAt(span.From)+i) {
+			peak = max(peak, n)
+		}
+		if peak >= final && n < final/4 { // Under overload, each batch of replies lowers it by up to a half.
+			return false
 		}
 	}
-	return offered-ended > max(tolerance*offered, inFlight)
+	length := span.To.Sub(span.From)
+	early := g.window(quarter(span.From, length, 1), quarter(span.From, length, 2))
+	late := g.window(quarter(span.From, length, 3), span.To)
+	return growth > obvious*started || (late.Mean()-early.Mean()).Seconds() > slight*length.Seconds()/2
 }
 
-// stalled detects overload that latencies do not reveal. It reports whether, in the last
-// quarter of the measured interval, operations fail but none succeeds, or more than 0.5%
-// of all operations wait the whole time.
-func (cs *clientStats) stalled() bool {
-	from, to := cs.cl.Span.From, cs.cl.Span.To
-	last := quarter(from, to.Sub(from), 3)
-	waiting, served := cs.all.overdue(last), cs.all.window(last, to)
-	// CROSSSLOT errors occur at any load.
-	failed := cs.all.failedIn(last, to, "") - cs.all.failedIn(last, to, wire.CrossSlot.String())
-	return waiting*200 > cs.all.started(from, to) || served.Count() == 0 && failed > 0
+// Backlog returns the number of operations that are in flight when the arrivals stop.
+func (r *Run) Backlog() float64 {
+	inFlight := r.clients.all.inFlight(&r.cl.Span)
+	return float64(inFlight[len(inFlight)-1])
 }
 
-// clientsGiveUp reports whether at least 0.5% of the last quarter's operations time out,
+// clientsGiveUp reports whether at least 0.5% of the operations of g in the last quarter time out,
 // exhaust their pool or are refused a connection, while some CPU or NIC is saturated.
-func (r *Run) clientsGiveUp() bool {
+func (r *Run) clientsGiveUp(g *group) bool {
 	const full = 0.99
 	last := quarter(r.cl.Span.From, r.cl.Span.To.Sub(r.cl.Span.From), 3)
-	abandoned := r.clients.all.failedIn(last, r.cl.Span.To, wire.Timeout.String()) +
-		r.clients.all.failedIn(last, r.cl.Span.To, wire.PoolExhausted.String())
+	abandoned := g.failedIn(last, r.cl.Span.To, wire.Timeout.String()) +
+		g.failedIn(last, r.cl.Span.To, wire.PoolExhausted.String())
 	if largest(r.nodes.each(r.nodes.rejectedConns)) > 0 {
-		abandoned += r.clients.all.failedIn(last, r.cl.Span.To, wire.ConnectionError.String())
+		abandoned += g.failedIn(last, r.cl.Span.To, wire.ConnectionError.String())
 	}
-	if abandoned == 0 || abandoned*200 < r.clients.all.started(last, r.cl.Span.To) {
+	if abandoned == 0 || abandoned*200 < g.started(last, r.cl.Span.To) {
 		return false
 	}
 	first := int(time.Duration(last) / r.cl.Span.Bucket)
@@ -116,17 +131,17 @@ func (r *Run) clientsGiveUp() bool {
 		largest(r.nodes.each(r.nodes.coreUtilization))) >= full
 }
 
-// poolsExhausted reports whether at least 0.5% of the operations fail to get a pooled
+// poolsExhausted reports whether at least 0.5% of the operations of g fail to get a pooled
 // connection in each of the last three quarters of a run that has no outage. CPU does not
 // reveal this case, because a small pool leaves its node idle between requests.
-func (cs *clientStats) poolsExhausted() bool {
-	from, length := cs.cl.Span.From, cs.cl.Span.To.Sub(cs.cl.Span.From)
+func (r *Run) poolsExhausted(g *group) bool {
+	from, length := r.cl.Span.From, r.cl.Span.To.Sub(r.cl.Span.From)
 	for i := time.Duration(1); i < 4; i++ {
 		begin, end := quarter(from, length, i), quarter(from, length, i+1)
-		failed := cs.all.failedIn(begin, end, wire.PoolExhausted.String())
-		if failed == 0 || failed*200 < cs.all.started(begin, end) {
+		failed := g.failedIn(begin, end, wire.PoolExhausted.String())
+		if failed == 0 || failed*200 < g.started(begin, end) {
 			return false
 		}
 	}
-	return cs.cl.Outage.Slots == 0
+	return r.cl.Outage.Slots == 0
 }

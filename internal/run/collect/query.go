@@ -118,7 +118,7 @@ func (q *query) eachSelectedNode(value func(int) float64) []float64 {
 // separated out.
 func (r *Run) bytesPerOp() float64 {
 	const maxFailureRatio = 0.05
-	good, failed := float64(r.clients.all.latency.Count()), uint64(0)
+	good, failed := float64(r.clients.all.Completed), uint64(0)
 	for v, n := range r.clients.all.Failed {
 		if v := wire.Status(v); v != wire.PoolExhausted && v != wire.Unanswered {
 			failed += n
@@ -132,7 +132,8 @@ func (r *Run) bytesPerOp() float64 {
 		return float64(r.nodes.keyedCommands(i, false) + r.nodes.keyedCommands(i, true))
 	}))
 	commands := float64(r.clients.all.Commands[wire.ReadOp] + r.clients.all.Commands[wire.WriteOp])
-	read := max(good, min(float64(r.clients.all.Started), ratio(good*executed, commands)))
+	succeeded := float64(r.clients.all.latency.Count())
+	read := max(good, min(float64(r.clients.all.Started), ratio(succeeded*executed, commands)))
 	in := r.nodes.total(func(usage *serverstats.Usage) float64 { return float64(usage.BytesIn) })
 	return ratio(in, read) + ratio(sum(r.nodes.each(r.nodes.bytesOut)), good)
 }

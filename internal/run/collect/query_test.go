@@ -64,15 +64,15 @@ func TestValuesDerivedByHand(t *testing.T) {
 			"key.share.max":        0.8,
 			"nodes.used":           1,
 		}},
-		// One connection finishes a SET every 18 + 2 ms, half as many as arrive. The SET that ends at time t
-		// arrived at t/2, and the window is from 1 s to 5 s.
+		// One connection finishes a SET every 18 + 2 ms, half as many as arrive. The SET that arrives at
+		// time t ends at 2t, and the window is from 1 s to 5 s.
 		"overloaded": {
 			[]string{"node.costs.commands.set=18ms", "client.processes=1", "client.connections=1"},
 			map[string]float64{
 				"throughput":            450,
 				"offered_load":          500,
-				"p50{workload: writes}": 1.5e6,
-				"max":                   2.5e6,
+				"p50{workload: writes}": 3e6,
+				"max":                   5e6,
 				"node.utilization.max":  0.9,
 				"overloaded":            1,
 			},

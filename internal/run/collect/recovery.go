@@ -18,6 +18,7 @@ import (
 // Service has recovered when it ends. Operations that started in it may time out much later, which does not prolong it.
 type outage struct {
 	from, to sim.Time
+	since    sim.Time      // operations that are in flight from this time on can be affected
 	unserved bool          // it begins with a slot that is not served
 	failures checker.Tally // the operations that fail in it
 	ongoing  bool          // the run ends first
@@ -25,8 +26,7 @@ type outage struct {
 
 // touches reports whether interval i of a recorder holds operations that o affects.
 func (o outage) touches(r *clientstats.Recorder, i int) bool {
-	afterStart, end := r.Between(o.from+1, max(o.to, o.failures.Last)+1)
-	return i >= afterStart-1 && i < end
+	return r.EndOf(i).Add(r.Series[i].Max()) >= o.since && i <= r.IntervalAt(o.to)
 }
 
 // recoveryTime returns the length of the longest outage. If the run ends during an outage, it returns the
@@ -65,7 +65,7 @@ func (r *Run) outages() (all []outage) {
 					from = at
 				}
 			}
-			all = append(all, outage{from: from, unserved: next.unserved})
+			all = append(all, outage{from: from, since: min(from, next.since), unserved: next.unserved})
 		}
 		last := &all[len(all)-1]
 		last.to = max(last.to, next.to)
@@ -74,11 +74,7 @@ func (r *Run) outages() (all []outage) {
 	}
 	if all != nil {
 		last := &all[len(all)-1]
-		failures := last.failures
-		if failures.Last > last.to {
-			failures.First, failures.Last = last.from, last.to
-		}
-		if last.to >= r.cl.Span.To || r.isOngoing(failures) {
+		if last.to >= r.cl.Span.To || r.isOngoing(last.failures) {
 			last.to, last.ongoing = r.cl.Span.To, true
 		}
 		// Without a fault, a slow command that happens to be running at the end is not an outage that never ends.
@@ -95,20 +91,7 @@ func (r *Run) excusedBy(q result.Quantity) []outage {
 	if !q.OutsideOutages {
 		return nil
 	}
-	return slices.DeleteFunc(r.outages(), func(o outage) bool { return o.ongoing && q.KeepsUnfinished })
-}
-
-// strandedByOutages returns the number of open-loop operations that started in an outage that has ended, and are
-// still waiting for their timeout when the run ends.
-func (r *Run) strandedByOutages() (n uint64) {
-	for _, o := range r.outages() {
-		for recorder, i := range r.clients.all.intervals(r.bucketStart(o.from), o.to) {
-			if !o.ongoing && !recorder.ClosedLoop {
-				n += recorder.Pending(i) - uint64(recorder.Failures[i][wire.Unanswered])
-			}
-		}
-	}
-	return n
+	return r.outages()
 }
 
 // onsets returns the times of the faults and of all kills, in order. One event, such as a rolling restart, can
@@ -133,22 +116,22 @@ func (r *Run) onsets(faults []int) (all []sim.Time) {
 // as with a reconnection storm. Commands that block by design do not hang.
 func (r *Run) disruptions(firstFault sim.Time) (all []outage) {
 	for _, o := range r.cl.Outage.Each {
-		all = append(all, outage{from: o.From, to: o.To, unserved: true})
+		all = append(all, outage{from: o.From, to: o.To, since: o.From, unserved: true})
 	}
 	for cause := range checker.NumCauses {
 		streaks := r.cl.Streaks(cause)
-		isNew := len(streaks) > 0 && streaks[0].First >= firstFault && firstFault > r.cl.Span.From
+		isOld := func(t checker.Tally) bool { return t.First < firstFault }
+		isNew := !slices.ContainsFunc(streaks, isOld) && firstFault > r.cl.Span.From
 		if cause.IsFault() || isNew && cause != checker.OutOfMemory && cause != checker.CrossSlot {
 			for _, t := range streaks {
-				to := min(t.Last, t.LastStart.Add(clientstats.HangTime))
-				all = append(all, outage{from: min(t.First, to), to: to, failures: t})
+				all = append(all, outage{from: t.First, to: t.Last, since: t.FirstStart, failures: t})
 			}
 		}
 	}
 	addHangs := func(hangs clientstats.Hangs) {
 		if !slices.ContainsFunc(hangs, func(h clientstats.Hang) bool { return h.From < firstFault }) {
 			for _, h := range hangs {
-				all = append(all, outage{from: h.From, to: h.To})
+				all = append(all, outage{from: h.From, to: h.To, since: h.From.Add(-clientstats.HangTime)})
 			}
 		}
 	}
@@ -195,9 +178,8 @@ func (r *Run) tailOf(o outage) (tail result.Tail) {
 func (r *Run) describeOutages(f *result.Fault, faults []int, outages []outage) {
 	took, recovered := recoveryTime(outages)
 	f.RecoveryS, f.Recovered = took.Seconds(), recovered
-	f.UnrecoveredSeeds = int(indicator(!recovered))
+	f.UnrecoveredSeeds, f.Permanent = int(indicator(!recovered)), r.cl.NeverRecovers
 	operations := 0.0
-	counted := sim.Time(0) // two outages can share a bucket
 	for _, o := range outages {
 		described := result.Outage{
 			Period: result.Period{FromS: seconds(o.from), ToS: seconds(o.to), Ongoing: o.ongoing},
@@ -210,17 +192,12 @@ func (r *Run) describeOutages(f *result.Fault, faults []int, outages []outage) {
 		if recovered && o.to.Sub(o.from) == took {
 			f.Tail = r.tailOf(o)
 		}
-		if o.failures.Last.Sub(o.to) > clientstats.HangTime {
-			f.LateFailuresS = seconds(o.failures.Last)
-		}
-		end := r.bucketStart(max(counted-1, o.to, o.failures.Last)).Add(r.cl.Span.Bucket)
-		f.Failed += float64(r.clients.all.failedIn(max(counted, r.bucketStart(o.from)), end, ""))
-		counted = end
-		operations += r.operationsBetween(o.from, o.to)
+		operations += r.clients.all.startedBetween(o.from, o.to)
 	}
+	all := &r.clients.all
+	f.Failed = float64(all.failedIn(0, sim.Never, "") - all.without(outages).failedIn(0, sim.Never, ""))
 	f.FailedShare = min(1, ratio(f.Failed, operations))
-	// If operations go unanswered, the latest ones have not waited long enough to count as errors.
-	if !recovered && r.FailedWith(wire.Unanswered) == 0 {
+	if !recovered {
 		from := r.bucketStart(r.cl.Span.To.Add(-took / 10))
 		failed := r.clients.all.failedIn(from, r.cl.Span.To, "")
 		succeeded := r.clients.all.window(from, r.cl.Span.To)

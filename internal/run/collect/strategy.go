@@ -23,7 +23,7 @@ func (r *Run) Strategy() *result.Strategy {
 	c := &r.cl.Config
 	s := &result.Strategy{
 		Name: r.strategy, Seeds: 1,
-		Latency: summarizeLatency(r.clients.all.withUnanswered),
+		Latency: summarizeLatency(r.clients.all.latency),
 		Errors:  result.Errors{Kinds: errorKinds(&r.clients.all)},
 		Nodes:   r.nodeResults(),
 		Slots:   result.Slots{Hottest: r.hottestSlots()},
@@ -44,11 +44,11 @@ func (r *Run) Strategy() *result.Strategy {
 		Idle:            len(r.clients.groups) == 0,
 		Slotless:        IsSlotless(r.cl),
 	}
-	s.Latency.Rising = r.clients.all.overloaded()
+	s.Latency.Rising = r.backlogGrows(&r.clients.all)
 	if c.Topology.Distribution.IsGrid() {
 		s.Members = c.Placement.Machines
 	}
-	s.Accounting = result.Accounting{Events: r.eventRecords(), Fault: r.faultStory(s.Nodes)}
+	s.Accounting = result.Accounting{Events: r.eventRecords(), Fault: r.faultStory(s.Nodes), Unfinished: r.unfinished()}
 	s.Breakdown.Slowest = breakdown(r.clients.all.latency.Slowest(0.99))
 	if len(r.cl.Timeline.Events) > 0 {
 		s.Control = r.meter("").control()
@@ -60,12 +60,12 @@ func (r *Run) Strategy() *result.Strategy {
 		w := result.Workload{
 			Name:     spec.Name,
 			TTL:      spec.TTL.Mean().Seconds(),
-			Latency:  summarizeLatency(g.withUnanswered),
+			Latency:  summarizeLatency(g.latency),
 			Errors:   result.Errors{Kinds: errorKinds(g)},
 			Job:      r.job(i),
 			WorkUnit: spec.WorkUnit(),
 		}
-		w.Latency.Rising = s.OverloadedSeeds > 0 && g.overloaded()
+		w.Latency.Rising = r.backlogGrows(g)
 		r.meter(w.Name).fillWorkload(&w)
 		if len(r.queues.of(w.Name)) > 0 {
 			w.Queue = r.meter(w.Name).queue()
@@ -125,7 +125,7 @@ func (r *Run) Dumps() (all []result.Dump) {
 func (r *Run) Fingerprint() uint64 {
 	h := fnv.New64a()
 	for _, rec := range r.cl.Recorders {
-		fmt.Fprintln(h, rec.Started, rec.Succeeded, rec.Late, rec.Failed, rec.Measured)
+		fmt.Fprintln(h, rec.Started, rec.Succeeded, rec.Failed, rec.Measured)
 		rec.Latency.Hash(h)
 	}
 	for _, n := range r.cl.Nodes {
@@ -327,7 +327,7 @@ func monthlyCost(q *query) float64 {
 	return total
 }
 
-// Series returns the time series for the buckets that ended by now: the client-side
+// Series returns the time series of the operations that have ended, for the buckets that ended by now: the client-side
 // series, and each node's main-thread utilization from 0 to 1.
 func (r *Run) Series(now sim.Time) (result.Series, [][]float64) {
 	buckets := min(int(time.Duration(now)/r.cl.Span.Bucket), r.cl.Span.Buckets())

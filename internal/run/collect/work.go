@@ -5,6 +5,7 @@ import "hotslot/sim/queue"
 // usefulWork returns the useful work per second of the selected workload, or the sum over all
 // workloads. See [workloads.Spec.WorkPerOp] for its unit.
 func usefulWork(q *query) (work float64) {
+	span := &q.cl.Span
 	keysPerNode := ratio(float64(q.keys.stored), float64(q.cl.Shape.Primaries))
 	for i, w := range q.clients.workloads {
 		if name := q.Selector["workload"]; name != "" && name != w.Spec.Name {
@@ -14,11 +15,10 @@ func usefulWork(q *query) (work float64) {
 			work += sum(consumers.each(func(b *queue.Backlog) float64 { return float64(b.Taken) }))
 			continue
 		}
-		completed := float64(q.clients.groups[i].latency.Count())
-		found, earlier := completed, 0.0
-		for j, load := range q.cl.Config.Workloads {
+		completed := float64(q.clients.groups[i].Completed)
+		found, earlier := completed, float64(q.clients.groups[i].inFlight(span)[span.IntervalAt(span.From)])
+		for _, load := range q.cl.Config.Workloads {
 			if load.Name == w.Spec.Name {
-				earlier += float64(q.cl.Recorders[j].InFlightAtStart())
 				found -= float64(q.cl.Meter.MissesByWorkload[load.Number]) / w.Spec.KeysPerOp()
 				if load.Lock != nil {
 					work += load.Lock.Acquired

@@ -484,7 +484,9 @@ func detectSlowJobs(p *pass) {
 			applies := cmp.Or(c.Quantity.Selector["workload"], w.Spec.Name) == w.Spec.Name
 			return c.Quantity.Topic == metric.AboutJobs && applies && job.Duration >= float64(c.Low)
 		})
-		if !overruns && !missesLimit {
+		// If the job's commands fail or hang, the cause is whatever makes them do so.
+		timely := p.SlowerThan(w.Spec.Name, 0) - p.SlowerThan(w.Spec.Name, clientstats.HangTime)
+		if !overruns && !missesLimit || timely == 0 {
 			continue
 		}
 		f := p.report(result.Minor, refs(p.workloadRef(i)), "the job %s takes %s%s", w.Spec.Name,
@@ -493,8 +495,7 @@ func detectSlowJobs(p *pass) {
 				count("keys", w.Spec.Pipeline*w.Spec.BatchSize(), "key")).
 			add(!w.Spec.Pace().IsZero(), " (paced to last %s)", w.Spec.Pace().Mean()).
 			add(overruns, ", and falls behind because it starts every %s", w.Spec.Every.Mean())
-		// If the job's commands fail, the cause is whatever makes them fail.
-		f.Weight = 1 - p.s.Workload(w.Spec.Name).Errors.Rate
+		f.Weight = fraction(timely, float64(p.Counters(w.Spec.Name).Started))
 		if overruns {
 			f.Severity, f.SLOs = result.Failing, p.missedOn(metric.Overloaded, metric.JobDuration)
 		}

@@ -111,7 +111,7 @@ func (p *pass) measureDelay(slos []result.Condition) delay {
 	unserved := 0.0
 	if p.FallsBehind() {
 		const least = 0.005 // the smallest backlog that counts as an overload
-		unserved, failing = max(least, fraction(s.Offered-s.Throughput.Mean, s.Offered)-s.Errors.Rate), result.Failing
+		unserved, failing = max(least, fraction(p.Backlog(), p.started())), result.Failing
 		d.slos = append(d.slos, p.missedOn(metric.Overloaded)...)
 	}
 	if failing == result.Failing {
@@ -193,10 +193,6 @@ func (p *pass) locate(d *delay, timeouts bool) {
 		}
 		if timeouts && len(limits) > 0 {
 			limit, d.blind = slices.Min(limits), 0.5
-		}
-		// Operations that hang have reached no timeout, so only their age says how long the wait is.
-		if timeouts && p.FailedWith(wire.Unanswered) > p.FailedWith(wire.Timeout)+p.FailedWith(wire.PoolExhausted) {
-			limit, d.blind = p.LongestUnanswered()/2, 0.5
 		}
 		if d.latency < limit/4 {
 			d.blind = 1

@@ -162,7 +162,7 @@ func (p *pass) tally(causes ...checker.Cause) tally {
 	for i := range all {
 		for _, c := range causes {
 			t.Add(all[i][c])
-			amounts[i] += float64(all[i][c].Failed+all[i][c].Hanging) + float64(all[i][c].Unavailable)
+			amounts[i] += float64(all[i][c].Failed) + float64(all[i][c].Unavailable)
 		}
 	}
 	for i, amount := range amounts {
@@ -182,13 +182,13 @@ func (p *pass) tally(causes ...checker.Cause) tally {
 	return t
 }
 
-// any reports whether any operation failed or hangs, or any slot was unavailable.
-func (t tally) any() bool { return t.Failed > 0 || t.Hanging > 0 || t.Unavailable > 0 }
+// any reports whether any operation failed, or any slot was unavailable.
+func (t tally) any() bool { return t.Failed > 0 || t.Unavailable > 0 }
 
 // harm returns the share of all operations that t affects, and how severe that is.
 func (p *pass) harm(t tally) (float64, result.Severity) {
 	outage := p.OutageSeconds(t.Tally)
-	failed := fraction(float64(t.Operations()+t.Buffered+t.Hanging), p.started())
+	failed := fraction(float64(t.Operations()+t.Buffered), p.started())
 	share := max(failed, fraction(outage, p.measured().Seconds())/float64(p.cl.Shape.Primaries))
 	fails := p.s.Errors.Rate > maxErrorRate ||
 		slices.ContainsFunc(p.s.Workloads, func(w result.Workload) bool { return w.Errors.Rate >= dominant })
@@ -209,7 +209,7 @@ func (t tally) report(subjects []result.Ref, format string, args ...any) *findin
 	weight, severity := t.harm(t)
 	f := t.pass.report(severity, subjects, format, args...)
 	f.Weight, f.Period = weight, t.FailurePeriod(t.Tally)
-	if t.Operations()+t.Hanging > 0 {
+	if t.Operations() > 0 {
 		for _, c := range t.missed {
 			if (slices.Contains(errorMetrics, c.Quantity.Metric) || t.hasNoLatency(c)) && t.touches(c.Quantity) {
 				f.SLOs = append(f.SLOs, c.Expr)
@@ -581,7 +581,7 @@ func detectStaleSlotMap(p *pass) {
 	periodic := p.s.Slotless || c.RefreshInterval > 0
 	f := o.report("%s", what)
 	story := p.s.Accounting.Fault
-	persists := (o.Hanging > 0 || f.Period.Ongoing) && (story == nil || !story.Recovered)
+	persists := f.Period.Ongoing && (story == nil || !story.Recovered)
 	if f.Severity == result.Failing && persists && p.cl.Outage.Uncovered == 0 {
 		// The failover is over and this outage is not, so the length of the run must not decide their order.
 		failover, _ := p.harm(p.tally(checker.NodeDown, checker.Partitioned))

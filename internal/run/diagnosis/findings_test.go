@@ -123,9 +123,9 @@ func TestUnfinishedOutage(t *testing.T) {
 			t.Errorf("%s is %v, although no operation is slow or fails before the crash", stated.Expr, stated.Value)
 		}
 	}
-	// The run ends long before the default limit on recovery_time.
-	if got := variant(t, "another-reason-to-miss", slo, "[]").SLO.Verdict; got != result.Fail {
-		t.Errorf("the verdict of the defaults is %v, want %v", got, result.Fail)
+	// The run ends long before the default limit on recovery_time, which a longer one may meet.
+	if got := variant(t, "another-reason-to-miss", slo, "[]").SLO.Verdict; got != result.Inconclusive {
+		t.Errorf("the verdict of the defaults is %v, want %v", got, result.Inconclusive)
 	}
 }
 

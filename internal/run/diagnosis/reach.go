@@ -5,7 +5,6 @@ import (
 
 	"hotslot/internal/run/collect"
 	"hotslot/result"
-	"hotslot/sim"
 	"hotslot/sim/clientstats"
 )
 
@@ -92,9 +91,5 @@ func (p *pass) movable(exprs []string, f *finding, found []*finding) []string {
 
 // touches reports whether any of the operations that q covers can be among the failures of t.
 func (t tally) touches(q result.Quantity) bool {
-	var intervals []collect.Interval
-	if t.Hanging == 0 {
-		intervals = append(intervals, collect.Interval{From: min(t.First, t.LastStart), To: t.Last + sim.Time(1)})
-	}
-	return t.Exposed(q, t.shards, intervals) > 0
+	return t.Exposed(q, t.shards, []collect.Interval{{From: t.FirstStart, To: t.LastStart + 1}}) > 0
 }

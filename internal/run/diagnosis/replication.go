@@ -120,19 +120,13 @@ func (p *pass) reportLoss(subjects []result.Ref, format string, args ...any) *fi
 // detectFailedFlush reports the buffered writes that running processes did not deliver.
 func detectFailedFlush(p *pass) {
 	b, c := p.cl.Buffered, &p.cl.Config.Client
-	if failed := b.Lost() - b.InCrashes - b.Unanswered; failed > 0 {
+	if failed := b.Lost() - b.InCrashes; failed > 0 {
 		status := wire.Status(slices.Index(b.Failed[:], slices.Max(b.Failed[:])))
 		p.reportLoss(nil, "flushes fail with errors such as %s, and the clients drop %s",
 			status.String(), count("writes", failed, "buffered write")).
 			setting(c.Retries == 0, "client.retries", "with client.retries 0, a failed flush is not sent again").
+			waitsForever(p).
 			Weight = fraction(float64(failed), p.started())
-	}
-	if b.Unanswered > 0 {
-		p.reportLoss(nil, "the run ends with %s in flushes that the cluster has not accepted",
-			count("writes", b.Unanswered, "buffered write")).
-			setting(c.Timeout == 0 && c.Deadline == 0, "client.timeout",
-				"without client.timeout, a flush that gets no reply waits forever").
-			Weight = fraction(float64(b.Unanswered), p.started())
 	}
 }
 

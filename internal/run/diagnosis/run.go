@@ -28,7 +28,7 @@ var (
 		Doc: "one event loop cycle on an overloaded node spans at least a sixth of the run, " +
 			"so measured throughput is unreliable",
 	}, func(p *pass) {
-		cycle := p.cl.LongCycle()
+		cycle := p.cl.LongCycle
 		for _, e := range p.cl.Timeline.Events {
 			if e.Kind == wire.EventBlock && e.B == wire.BlockedByCycle {
 				cycle = max(cycle, time.Duration(e.A))
@@ -42,11 +42,9 @@ var (
 	})
 
 	_ = define(Rule{Name: rule.Unanswered, Title: "unanswered operations", Area: result.Clients,
-		Doc: "operations are still waiting for a reply at the end of the run"}, func(p *pass) {
+		Doc: "operations neither get a reply nor time out"}, func(p *pass) {
 		if c, n := &p.cl.Config.Client, p.FailedWith(wire.Unanswered); n > 0 {
-			p.report(result.Suspicious, nil, "the run ends with %s, after a wait of up to %s",
-				count("operations", n, "unanswered operation"), longest(p.LongestUnanswered())).
-				add(c.Deadline > 0, "; client.deadline is %s", c.Deadline).
+			p.report(result.Suspicious, nil, "%s never get a reply", count("operations", n, "operation")).
 				add(c.Deadline == 0 && c.Timeout == 0, "; client.timeout is 0, so they never time out")
 		}
 	})

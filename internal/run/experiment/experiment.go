@@ -72,7 +72,25 @@ type Focus = playback.Focus
 // the context's error. If some strategies exceed the simulator's limits, it returns the
 // result of the others, along with an error that wraps [cluster.ErrTooLarge]. For any
 // other error, the result is nil.
+//
+// If s states no duration and a verdict is inconclusive for lack of time, Run repeats the experiment with a longer
+// one; see [scenario.Scenario.Extended].
 func Run(ctx context.Context, s *scenario.Scenario, opts Options) (*result.Result, error) {
+	const maxExtensions = 3 // A fault that repeats can leave any run unfinished.
+	for extensions := 0; ; extensions++ {
+		r, err := runOnce(ctx, s, opts)
+		if err != nil || r.NeededDuration() == 0 || extensions == maxExtensions || opts.Outside != nil {
+			return r, err
+		}
+		var isLonger bool
+		if s, isLonger = s.Extended(r.NeededDuration()); !isLonger {
+			return r, nil
+		}
+	}
+}
+
+// runOnce is like [Run], but keeps the duration of s.
+func runOnce(ctx context.Context, s *scenario.Scenario, opts Options) (*result.Result, error) {
 	e := &experiment{scenario: s, options: opts, overruns: overruns{byStrategy: map[int]*RunError{}}}
 	if err := e.prepare(ctx); err != nil {
 		return nil, err
@@ -324,7 +342,7 @@ func (e *experiment) result(partial bool) *result.Result {
 		p.strategy.Settings.RecordChanges(&st, p.strategy.Changes)
 		st.Traffic, st.Data = p.strategy.Settings.Traffic(), p.strategy.Settings.Data()
 		if st.Seeds > 0 {
-			st.SLO = e.judgeSLO(&st, paired)
+			st.SLO = e.judgeSLO(&st, &p.strategy.Settings, paired)
 			diagnosis.Conclude(&st)
 		}
 		r.Strategies = append(r.Strategies, st)
@@ -429,7 +447,7 @@ func (e *experiment) judge(t threshold.Threshold, paired [][]*sample) result.Thr
 		undecided = undecided ||
 			measured.Verdict == result.Pass && e.judgeAsMeasured(worst, paired).Verdict != result.Pass
 	}
-	if undecided || e.endsBeforeRecoveryLimit(t, paired) {
+	if undecided || e.timeToJudgeRecovery(t, paired) > 0 {
 		measured.Verdict, measured.AtLeast = result.Inconclusive, true
 		measured.Reason = "only a lower bound: still in progress when the run ended"
 	}
@@ -439,21 +457,30 @@ func (e *experiment) judge(t threshold.Threshold, paired [][]*sample) result.Thr
 	return measured
 }
 
-// endsBeforeRecoveryLimit reports whether t limits the recovery time, and some run ends without a recovery
-// before any has reached that limit.
-func (e *experiment) endsBeforeRecoveryLimit(t threshold.Threshold, paired [][]*sample) (ends bool) {
+// limitsRecovery reports whether t is a fixed, finite limit on the recovery time.
+func limitsRecovery(t threshold.Threshold) bool {
+	return t.Caps(metric.RecoveryTime) && t.IsObjective() && !isNever(float64(t.Low))
+}
+
+// timeToJudgeRecovery returns how long the runs must last, in seconds since their start, to decide a limit on the
+// recovery time. It returns 0 unless t is such a limit, some run ends without a recovery, and none is
+// certain to exceed it.
+func (e *experiment) timeToJudgeRecovery(t threshold.Threshold, paired [][]*sample) (until float64) {
+	const spare = 1.1 // A recovery counts only once it has lasted for a while.
 	i := slices.IndexFunc(e.specs, func(p *runSpec) bool { return p.strategy.Name == t.Strategy })
-	if i < 0 || !t.Caps(metric.RecoveryTime) || !t.IsObjective() || isNever(float64(t.Low)) {
-		return false
+	if i < 0 || !limitsRecovery(t) {
+		return 0
 	}
 	for _, run := range paired[i] {
 		f := run.Accounting.Fault
-		if f != nil && t.IsExceededBy(1e6*f.RecoveryS) {
-			return false
+		if f != nil && (f.Permanent || t.IsExceededBy(1e6*f.RecoveryS)) {
+			return 0
 		}
-		ends = ends || f != nil && !f.Recovered
+		if f != nil && !f.Recovered {
+			until = max(until, spare*(f.Outages[len(f.Outages)-1].FromS+float64(t.Low)/1e6))
+		}
 	}
-	return ends
+	return until
 }
 
 // judgeAsMeasured evaluates a threshold without regard to lower bounds.

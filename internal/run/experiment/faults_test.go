@@ -71,7 +71,7 @@ func TestFaultFindings(t *testing.T) {
 		}},
 		{"lost host", `event.lose = { at = "5s", do = "crash-host", node = "primary 1" }`, []wantedFinding{
 			{rule: rule.NodeDown, nodes: []string{"primary 1"}, event: "lose", detail: "is down"},
-			{rule: rule.Unanswered, value: result.Longest, detail: "client.timeout is 0"},
+			{rule: rule.Unanswered, detail: "client.timeout is 0"},
 		}},
 		{"frozen", `event.freeze = { at = "5s", do = "freeze", node = "primary 2" }`, []wantedFinding{
 			{rule: rule.NodeDown, nodes: []string{"primary 2"}, event: "freeze", detail: "is frozen"},

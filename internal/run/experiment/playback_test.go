@@ -73,8 +73,8 @@ rate = "27500/s"`)
 		}
 		most = max(most, now)
 	}
-	if !math.IsNaN(float64(p99[len(p99)-1])) {
-		t.Errorf("a P99 of %v for operations without an answer", p99[len(p99)-1])
+	if last := p99[len(p99)-1]; !(last > most/2) {
+		t.Errorf("the last operations have a P99 of %v, want about %v", last, most)
 	}
 }
 

@@ -10,7 +10,6 @@ import (
 	"hotslot/internal/scenario"
 	"hotslot/result"
 	"hotslot/sim"
-	"hotslot/sim/clientstats"
 	"hotslot/sim/cluster"
 	"hotslot/workloads"
 )
@@ -93,8 +92,11 @@ func (s *Simulation) CountSlowerThan(workload string, limit time.Duration) (n ui
 }
 
 // SlowestOperation returns the longest time that an operation has taken so far to succeed or fail.
-func (s *Simulation) SlowestOperation() time.Duration {
-	return clientstats.MaxLatency(s.cluster.Recorders)
+func (s *Simulation) SlowestOperation() (longest time.Duration) {
+	for _, r := range s.cluster.Recorders {
+		longest = max(longest, r.Latency.Max(), r.SlowestFailure)
+	}
+	return longest
 }
 
 func (s *Simulation) measure() *collect.Run {

@@ -2,6 +2,7 @@ package experiment
 
 import (
 	"math"
+	"slices"
 
 	"hotslot/internal/run/ranking"
 	"hotslot/internal/scenario"
@@ -20,8 +21,18 @@ func statedSLO(s *scenario.Scenario, strategy string) (all []result.Condition) {
 
 // judgeSLO evaluates the SLO of s, whose seeds have been combined. It is the only place that decides
 // whether a strategy is acceptable.
-func (e *experiment) judgeSLO(s *result.Strategy, paired [][]*sample) result.SLO {
+func (e *experiment) judgeSLO(s *result.Strategy, settings *scenario.Settings, paired [][]*sample) result.SLO {
 	slo := result.SLO{Verdict: result.Pass, Distance: 1, Invented: e.scenario.Basis.Invented()}
+	until, lastEvent := 0.0, 0.0 // the time that the runs need in all and for their events, in seconds since their start
+	if !e.scenario.IsExcerpt() {
+		for _, u := range s.Accounting.Unfinished {
+			slo.Unfinished = append(slo.Unfinished, u.Subject)
+			until = max(until, u.UntilS)
+			if u.Subject.Kind == result.EventRef {
+				lastEvent = max(lastEvent, u.UntilS)
+			}
+		}
+	}
 	for _, t := range e.scenario.SLOOf(s.Name) {
 		judged := e.judge(t, paired)
 		if t.IsMoot(judged.Value) {
@@ -31,27 +42,25 @@ func (e *experiment) judgeSLO(s *result.Strategy, paired [][]*sample) result.SLO
 			judged.Verdict, judged.DependsOnStart = result.Inconclusive, true
 			judged.Reason = "the run has not settled, and its start decides the verdict"
 		}
+		if slo.Unfinished != nil && slices.Contains(e.values(s.Name, t.Quantity, paired), unknowable) {
+			judged.Verdict = result.Inconclusive // Its window may be yet to come.
+		}
+		until = max(until, e.timeToJudgeRecovery(t, paired))
+		if lastEvent > 0 && limitsRecovery(t) { // An event that the runs have not reached may cause an outage.
+			until = max(until, lastEvent+float64(t.Low)/1e6)
+		}
 		judged.Line = 0 // The outcome of a strategy must not depend on the layout of the file.
 		slo.Thresholds = append(slo.Thresholds, judged)
 		slo.Distance = min(slo.Distance*ranking.Excess(s, &judged), math.MaxFloat32) // JSON has no infinity.
 	}
-	for _, event := range s.Accounting.Events {
-		// An event that never began does not count, because the strategy may have removed its trigger.
-		if event.Unfinished > 0 && event.Trigger.Action != "" {
-			slo.Unfinished = append(slo.Unfinished, event.Event)
-		}
-	}
-	for _, w := range s.Workloads {
-		if w.Job != nil && w.Job.Unfinished > 0 {
-			slo.UnfinishedJobs = append(slo.UnfinishedJobs, w.Name)
-		}
-	}
 	switch {
 	case len(slo.With(result.Fail)) > 0:
 		slo.Verdict = result.Fail
-	case len(slo.With(result.Inconclusive)) > 0, len(slo.Invented) > 0,
-		len(slo.Unfinished) > 0, len(slo.UnfinishedJobs) > 0:
+	case len(slo.With(result.Inconclusive)) > 0, len(slo.Invented) > 0, len(slo.Unfinished) > 0:
 		slo.Verdict = result.Inconclusive
+	}
+	if slo.Verdict == result.Inconclusive && until > 0 {
+		slo.NeededS = max(settings.DurationUntil(until), settings.FullDuration()).Seconds()
 	}
 	return slo
 }

@@ -6,7 +6,6 @@ import (
 	"strings"
 	"testing"
 
-	"hotslot/internal/rule"
 	"hotslot/result"
 )
 
@@ -22,9 +21,8 @@ func checkThresholds(t *testing.T, text string) *result.Result {
 	return r
 }
 
-// Without a client timeout, operations wait until the run ends for a reply, a
-// connection or a coalesced read. They count as errors and toward tail latency. With a
-// timeout, they fail with TIMEOUT instead.
+// Without a client timeout, operations wait forever for a reply, a connection or a coalesced read. They count as
+// errors, just like those that time out, and are no overload.
 func TestUnanswered(t *testing.T) {
 	checkThresholds(t, `
 duration = "2s"
@@ -48,17 +46,15 @@ coalesce = "wait"
 timeout = "50ms"
 [assertions]
 "*"       = ["errors.rate in [70%, 80%]", "errors.rate from 0s to 400ms == 0", "errors.rate from 600ms to 2s == 100%",
-             "overloaded == 1"]
-waits     = ["unanswered in [1300, 1500]", "p50 > 300ms", "p99 > 1300ms",
-             "p99 from 0s to 400ms < 1ms", "findings{rule: unanswered} == 1"]
-pool      = ["unanswered in [1300, 1500]", "p99 > 1300ms"]
-coalesces = ["unanswered in [1300, 1500]", "p99 > 1300ms"]
-times-out = ["unanswered == 0", "p50 == never", "p99 from 0s to 400ms < 1ms", "findings{rule: unanswered} == 0"]
+             "overloaded == 0", "p50 == never", "p99 from 0s to 400ms < 1ms"]
+waits     = ["unanswered in [1400, 1600]", "findings{rule: unanswered} == 1"]
+pool      = ["unanswered in [1400, 1600]"]
+coalesces = ["unanswered in [1400, 1600]"]
+times-out = ["unanswered == 0", "findings{rule: unanswered} == 0"]
 `)
 }
 
-// A third of the slots are still down when the run ends, so the outage and the latency
-// of the waiting operations are only lower bounds.
+// A third of the slots are still down when the run ends, so the outage is only a lower bound.
 func TestLowerBounds(t *testing.T) {
 	want := map[string]result.Verdict{
 		"outage.longest < 10s":                        result.Inconclusive,
@@ -70,12 +66,9 @@ func TestLowerBounds(t *testing.T) {
 		"outage.longest != 5s":                        result.Inconclusive,
 		"outage.slot_seconds < 1M":                    result.Inconclusive,
 		"outage.slot_seconds from 0s to 900ms < 1M":   result.Pass,
-		"mean < 10s":                                  result.Inconclusive,
-		"p99 < 10s":                                   result.Inconclusive,
-		"p99 from 400ms to 1s < 10s":                  result.Inconclusive,
-		"max from 0s to 400ms < 1ms":                  result.Pass,
-		"p50 < self.max":                              result.Pass,
-		"p50 > 0.00001 * self.max":                    result.Inconclusive,
+		"max < 1ms":                                   result.Pass,
+		"outage.longest < 10 * self.max":              result.Fail,
+		"max > 0.00001 * self.outage.longest":         result.Inconclusive,
 	}
 	r := run(t, parse(t, `
 duration   = "1s"
@@ -139,16 +132,4 @@ workload.w = { kind = "counter", key = "k", rate = "7k/s" }
 vary.duration = ["2s", "2250ms", "2500ms", "2750ms", "3s"]
 assertions."*" = ["overloaded == 1", "errors.rate == 0"]
 assertions.baseline-duration-3s = ["findings{rule: long-cycle} == 1"]`)
-}
-
-func TestUnansweredBeforeTheirDeadline(t *testing.T) {
-	found := checkThresholds(t, `
-duration   = "1s"
-client.deadline = "1m"
-workload.w = { kind = "keys", keys = "k:%d", count = 100, rate = "100/s" }
-event.lose = { at = "500ms", do = "crash-host", node = "primary 0" }`).Strategies[0].Diagnostic(result.Info,
-		rule.Unanswered)
-	if found == nil || !strings.HasSuffix(found.Message, "client.deadline is 60 s") {
-		t.Errorf("got %+v", found)
-	}
 }

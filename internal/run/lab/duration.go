@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"hotslot/internal/metric"
+	"hotslot/internal/patch"
 	"hotslot/internal/scenario"
 	"hotslot/internal/scenario/schema"
 	"hotslot/result"
@@ -16,27 +17,10 @@ import (
 
 func fromSeconds(s float64) time.Duration { return time.Duration(s * float64(time.Second)) }
 
-// workRate returns the work that w causes per simulated second.
-func workRate(s *scenario.Settings, w *scenario.Workload) float64 {
-	const perJob, perMessage = 3, 0.3
-	each := float64(w.BatchSize())
-	for _, pages := range w.Pages {
-		each = max(each, float64(pages))
-	}
-	if w.ConsumerProtocol() != nil {
-		each *= perJob
-	}
-	each += float64(perMessage * float64(w.Subscribers+w.Copies-1))
-	if w.Broadcasts() {
-		each += float64(perMessage * float64(s.Cluster.MaxNodes()))
-	}
-	return float64(s.PeakRate(w)*each) + float64(w.ReadRate*float64(w.Shards))
-}
-
 // workRate returns the operations per simulated second at the highest rates of t.
 func (t *Trial) workRate() (sum float64) {
 	for i := range t.forecast.Workloads {
-		sum += workRate(&t.forecast, &t.forecast.Workloads[i])
+		sum += t.forecast.WorkRate(&t.forecast.Workloads[i])
 	}
 	return sum
 }
@@ -50,8 +34,7 @@ func (t *Trial) Operations() float64 {
 	return operationsOf(s)
 }
 
-// operationsOf returns the work of simulating every strategy of s with every seed. A multi-key operation counts once
-// for each key.
+// operationsOf returns the work of simulating every strategy of s with every seed; see [scenario.Settings.Work].
 func operationsOf(s *scenario.Scenario) (sum float64) {
 	for i := range s.Strategies {
 		strategy := &s.Strategies[i]
@@ -61,26 +44,9 @@ func operationsOf(s *scenario.Scenario) (sum float64) {
 				passes[l.Quantity.Window] = true
 			}
 		}
-		sum += float64(operationsPerRun(&strategy.Settings) * float64(s.Seeds*len(passes)))
+		sum += float64(strategy.Settings.Work() * float64(s.Seeds*len(passes)))
 	}
 	return sum
-}
-
-// operationsPerRun returns the work of one run. Setting up keys and running the cluster bus count as the
-// operations that take as long to simulate.
-func operationsPerRun(s *scenario.Settings) float64 {
-	const keysPerOperation, linksPerOperation = 20, 4
-	nodes := float64(s.Cluster.MaxNodes())
-	rate, keys := float64(nodes*nodes/linksPerOperation), 0.0
-	for i := range s.Workloads {
-		w := &s.Workloads[i]
-		rate += float64(workRate(s, w) * s.MeanShareOfPeak(w))
-		if length := s.Warmup + s.Duration; w.Every.Mean() > length {
-			rate += float64(w.Size) / length.Seconds()
-		}
-		keys += float64(w.StoredKeys())
-	}
-	return float64(rate*(s.Warmup+s.Duration).Seconds()) + keys/keysPerOperation
 }
 
 // varies reports whether the load changes over time.
@@ -154,8 +120,6 @@ func (t *Trial) slowEffects(calls float64) (all []slowEffect) {
 		add(2*w.FlushInterval, true)
 		if every := w.Every.Mean(); every <= time.Minute { // A rarer job needs to run only once.
 			add(2*every, true)
-		} else if w.From != nil && *w.From >= s.Warmup+s.Duration {
-			add(*w.From+timers-s.Warmup, true)
 		}
 		add(periods*max(2*w.ProcessingTime.Mean(), w.ThinkTime.Mean()), false)
 		rates := []float64{w.Rate, w.ReadRate}
@@ -219,6 +183,11 @@ func (t Trial) withPlainDuration() Trial {
 			s.Duration = max(s.Duration, min(d, affordable))
 		} else if d <= max(affordable, min(t.timeFor(2*moderate), longestSchedule)) {
 			s.Duration = max(s.Duration, d)
+		}
+	}
+	for _, w := range s.Workloads { // A job that is due only after the run starts with it instead.
+		if w.Kind.Info().Periodic && w.From != nil && *w.From >= s.Warmup+s.Duration {
+			t = t.With(patch.Set(patch.Workload(w.Name).Join("from"), s.Warmup))
 		}
 	}
 	t = t.WithoutLimits(isAtPeak) // A longer run may reach a higher peak.

@@ -135,7 +135,8 @@ func (t Trial) JudgedAfter(wait time.Duration) Trial {
 
 // coversOutage reports whether l applies during a failure, and not only after the recovery.
 func coversOutage(l threshold.Threshold) bool {
-	return isAboutFailure(l) || l.Quantity.Topic == metric.AboutDataLoss || l.Quantity.Metric == metric.BufferLost
+	return isAboutFailure(l) || l.Quantity.Topic == metric.AboutDataLoss ||
+		l.Quantity.Metric == metric.BufferLost || l.Quantity.Metric == metric.Unanswered
 }
 
 // describeFailure returns the course of a run in which the given nodes fail.

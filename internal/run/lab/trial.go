@@ -9,10 +9,10 @@ import (
 	"hotslot/internal/patch"
 	"hotslot/internal/run/experiment"
 	"hotslot/internal/scenario"
+	"hotslot/internal/scenario/schema"
 	"hotslot/internal/scenario/threshold"
 	"hotslot/internal/text"
 	"hotslot/result"
-	"hotslot/sim"
 	"hotslot/sim/fault"
 )
 
@@ -137,6 +137,17 @@ func (t *Trial) HasEvents() bool {
 	return slices.ContainsFunc(t.forecast.Events, func(e fault.Event) bool { return !e.When.Never() })
 }
 
+// Excerpt returns t as a run that is judged without the steps, events and jobs that it does not reach.
+func (t Trial) Excerpt() Trial {
+	t.variant.IsExcerpt = true
+	return t
+}
+
+// isExcerpt reports whether t is judged like [Trial.Excerpt]. Short runs and runs through a failure always are.
+func (t *Trial) isExcerpt() bool {
+	return t.variant.IsExcerpt || t.kind == result.ShortRun || t.lost != ""
+}
+
 // isTimed reports whether t has events or limits at fixed times, so that its duration must not change.
 func (t *Trial) isTimed() bool {
 	return t.HasEvents() || slices.ContainsFunc(t.Limits, hasWindow)
@@ -162,7 +173,9 @@ func (t *Trial) changes() patch.Patch {
 		const digits = 10 // hides the rounding errors of a product such as 2.5 × 1.05
 		run = run.Set("load", patch.Number(text.Round(t.factor*s.Load, digits)))
 	}
-	if s.Warmup != written.Warmup || s.Duration != written.Duration {
+	// The default duration depends on the load and the events, so a run that the lab has designed must state it.
+	isDesigned, isExtended := t.Name == "", s.Duration > schema.Default[scenario.Settings]().Duration
+	if s.Warmup != written.Warmup || s.Duration != written.Duration || isDesigned && isExtended && !t.states("duration") {
 		run = run.Set("warmup", s.Warmup).Set("duration", s.Duration)
 	}
 	return slices.Concat(t.variant.Patch, run)
@@ -179,6 +192,7 @@ func (t *Trial) load() (*scenario.Scenario, error) {
 	}
 	v := t.variant
 	v.Name, v.Patch, v.WithoutSLO = t.name(), t.changes(), true
+	v.IsExcerpt = t.isExcerpt()
 	s, err := t.base.Apply(v)
 	if err != nil {
 		return nil, err
@@ -215,18 +229,11 @@ func (t *Trial) hasOtherSeeds() bool { return t.Seed != t.written.Seed || t.Seed
 
 // PlainRun returns t as a strategy of an ordinary scenario; see [scenario.Scenario.Export].
 func (t *Trial) PlainRun() result.PlainRun {
-	s := &t.forecast
 	run := result.PlainRun{Name: t.name(), Base: t.variant.Base, Set: t.changes()}
 	run.AddsFailure = t.lost != ""
 	run.HasTimeline = t.HasEvents() || slices.ContainsFunc(t.Limits, isAtPeak)
 	if t.hasOtherSeeds() {
 		run.Seed, run.Seeds = t.Seed, t.Seeds
-	}
-	for _, e := range s.Events { // A flag may have shortened the run, but a file must not have events after its end.
-		isFixed := e.When.After == "" && e.When.Alert == nil && !e.When.Never()
-		if isFixed && e.When.At >= sim.Time(s.Warmup+s.Duration) {
-			run.Set = append(run.Set, EventOff(e.Name)...)
-		}
 	}
 	for _, l := range t.Limits {
 		if l.IsDefault && t.Seeds > 1 {

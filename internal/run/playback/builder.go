@@ -49,9 +49,6 @@ func Attach(cl *cluster.Cluster, focus Focus) *Builder {
 		b.queues[i] = make([]queueDelta, cl.Span.Buckets()+1)
 	}
 	b.calls = newCallPicker(cl, focus)
-	for _, recorder := range cl.Recorders {
-		recorder.ByStart = make([]clientstats.Window, recorder.Intervals())
-	}
 	cl.Net.Watch = b.onMessage
 	cl.Meter.OnActivity = b.onActivity
 	if focus.TraceFor > 0 {
@@ -154,10 +151,6 @@ func (b *Builder) countPending() {
 	}
 }
 
-// maxPendingShare is the fraction of pending operations at which a bucket's P99 becomes
-// unknown, because the slowest 1% could then all be among them.
-const maxPendingShare = 0.01
-
 // p99ByStart returns the P99 latency of the successful operations that started in each bucket, in
 // microseconds.
 func p99ByStart(cl *cluster.Cluster) []result.Number {
@@ -166,16 +159,14 @@ func p99ByStart(cl *cluster.Cluster) []result.Number {
 	for i := range all {
 		from := sim.Time(i) * sim.Time(span.Bucket)
 		var ended clientstats.Window
-		var pending uint64
 		for _, r := range cl.Recorders {
 			first, end := r.Between(from, from.Add(span.Bucket))
 			for part := first; part < end; part++ {
-				ended.Add(&r.ByStart[part])
-				pending += r.Pending(part)
+				ended.Add(&r.Series[part])
 			}
 		}
 		all[i] = result.Number(math.NaN())
-		if float64(pending) < maxPendingShare*float64(pending+ended.Count()) {
+		if ended.Count() > 0 {
 			all[i] = result.Number(toMicros(ended.Quantile(0.99)))
 		}
 	}

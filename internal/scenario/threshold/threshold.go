@@ -31,8 +31,6 @@ func Default(id metric.ID, limit, strategy string) Threshold {
 	}
 	t.Expr, t.Label = expr, t.Quantity.Label()
 	t.IsDefault = true
-	// A run can end before the limit on recovery_time, so it takes the other defaults to fail a lasting outage.
-	t.Quantity.KeepsUnfinished = t.Quantity.OutsideOutages
 	return t
 }
 
@@ -48,7 +46,7 @@ func (t Threshold) ForWorkload(name string) Threshold {
 // During returns t restricted to a window between two fixed times. It must be an objective without a window.
 func (t Threshold) During(w result.Window) Threshold {
 	comparison := t.Expr[strings.LastIndex(t.Expr, string(t.Op)):] // in the user's units
-	t.Quantity.OutsideOutages, t.Quantity.KeepsUnfinished = false, false
+	t.Quantity.OutsideOutages = false
 	t.Expr = fmt.Sprintf("%v from %gs to %gs %s", t.Quantity, w.From.Seconds(), w.To.Seconds(), comparison)
 	t.Quantity.Window = w
 	return t

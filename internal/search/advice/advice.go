@@ -20,6 +20,7 @@ import (
 	"errors"
 	"slices"
 	"strings"
+	"time"
 
 	"hotslot/internal/patch"
 	"hotslot/internal/run/lab"
@@ -82,6 +83,7 @@ func (a *advisor) findProblem(strategies ...string) error {
 		c.setResult(r)
 		if hasProblem := needsAdvice(c.Result); hasProblem || a.original == nil {
 			a.original, a.result = c, r
+			a.scenario, _ = a.scenario.Extended(time.Duration(r.Duration * float64(time.Second))) // for the options too
 			if hasProblem {
 				break
 			}

@@ -74,7 +74,7 @@ workload.jobs = { kind = "queue", keys = ["jobs"], rate = "39/s", consumers = 28
 		{"slow failover", threeZones, primary, 0.02, []string{"cluster.node_timeout=65s"}, "recovery_time"},
 		{"slow failover that is allowed", threeZones, primary, 0.02,
 			[]string{"cluster.node_timeout=65s", "slo=recovery_time < 2m"}, ""},
-		{"requests hang forever", threeZones, "zone 0", 0.02, []string{"client.timeout=0s"}, "overloaded"},
+		{"requests hang forever", threeZones, "zone 0", 0.02, []string{"client.timeout=0s"}, "unanswered"},
 		{"strict limit", threeZones, primary, 0.02, []string{"slo=recovery_time < 3s"}, "recovery_time"},
 		{"too little capacity", threeZones, primary, 0.03,
 			[]string{"client.read_from=any", `workload.w.keys="{a}%d"`, "node.costs.speed=0.02"}, "recovery_time"},

@@ -207,7 +207,7 @@ func (s *sampler) trial() (lab.Trial, error) {
 			l.Quantity.IsOutage() || l.Quantity.Metric == metric.RecoveryTime
 	})
 	t.Name, t.Seeds = sampleName, 1
-	return t, err
+	return t.Excerpt(), err // The migration is meant to outlast the run.
 }
 
 // fewerKeys returns the patch that leaves the run with at most about mostKeys, in the same proportions. It turns
@@ -280,13 +280,7 @@ func (s *sampler) describe(t lab.Trial, run *result.Strategy, took time.Duration
 	pace := float64(len(s.layout.moving())) / out.Seconds[0] * took.Seconds() / max(1, m.Slots.Mean)
 	out.Redirects = (run.Redirects.Ask + float64(run.Redirects.Moved*min(1, pace))) / took.Seconds()
 
-	// The migration is meant to outlast the run, so only the thresholds decide.
-	judged := *run
-	judged.SLO.Unfinished = nil
-	if len(judged.SLO.With(result.Fail))+len(judged.SLO.With(result.Inconclusive)) == 0 {
-		judged.SLO.Verdict = result.Pass
-	}
-	out.Check = t.Check(&judged)
+	out.Check = t.Check(run)
 	out.Check.Run.Expect = result.ExpectAny
 	return out, nil
 }

@@ -1,0 +1,120 @@
+package scenario
+
+import (
+	"cmp"
+	"math"
+	"slices"
+	"time"
+
+	"hotslot/internal/scenario/schema"
+	"hotslot/sim"
+	"hotslot/sim/fault"
+)
+
+// This file chooses the duration of a scenario that does not state one.
+
+// maxDefaultWork is the size up to which such a run grows; see [Settings.Work]. It takes a few seconds to simulate.
+const maxDefaultWork = 20e6
+
+// FullDuration returns a duration that covers every step and event of s, one round of each job, and a usual recovery
+// from each. It is in whole seconds. How long jobs, migrations and recoveries really take shows only in a run.
+func (s *Settings) FullDuration() time.Duration {
+	var end time.Duration
+	for i := range s.Workloads {
+		w := &s.Workloads[i]
+		for _, step := range w.Steps {
+			end = max(end, observed(step.At))
+		}
+		if w.Ramp != nil {
+			end = max(end, w.Ramp.From+w.Ramp.Over.Mean())
+		}
+		if w.Kind.Info().Periodic {
+			end = max(end, observed(*cmp.Or(w.From, new(w.Every.Mean()))+s.jobTime(w)))
+		}
+	}
+	timeout, _ := s.FailureTimeout()
+	for _, e := range s.Events {
+		first, delay := rootTrigger(s.Events, &e)
+		if first.When.Never() || first.When.After != "" || first.When.Alert != nil {
+			continue
+		}
+		lasts := max(e.For, e.Duration)
+		if e.Do.Has(fault.Fault) && e.Do.Has(fault.CausesOutage) {
+			lasts += 2 * min(timeout, cmp.Or(lasts, timeout))
+		}
+		end = max(end, observed(time.Duration(max(first.When.At, first.When.Until).Add(time.Duration(delay)).Add(lasts))))
+	}
+	return s.DurationUntil(end.Seconds())
+}
+
+// observed returns a time by which the effect of a change at the given time has shown.
+func observed(at time.Duration) time.Duration {
+	return time.Duration(sim.Time(at).Add(max(3*time.Second, at/10)))
+}
+
+// jobTime estimates how long one burst of w takes.
+func (s *Settings) jobTime(w *Workload) time.Duration {
+	const slowdown = 3 // compared with small GETs on idle nodes
+	seconds := w.Pace().Mean().Seconds()
+	if w.Workers > 0 {
+		seconds = max(seconds, float64(slowdown*w.OpsPerBurst())/s.fullSpeedRate(w))
+	}
+	return time.Duration(min(seconds, w.Every.Mean().Seconds(), maxRunTime.Seconds()) * float64(time.Second))
+}
+
+// DurationUntil returns the duration, in whole seconds, with which a run of s lasts until a time that is given in
+// seconds since its start.
+func (s *Settings) DurationUntil(seconds float64) time.Duration {
+	return time.Duration(max(0, math.Ceil(min(seconds, 2*maxRunTime.Seconds())-s.Warmup.Seconds()))) * time.Second
+}
+
+// extendDurations gives all strategies that state no duration the same one. It covers what they describe and is at
+// least the given length, if the limit on their size allows that.
+func (l *loader) extendDurations(atLeast time.Duration) {
+	var open []*Settings
+	var full time.Duration
+	for i := range l.scenario.Strategies {
+		if st := &l.scenario.Strategies[i]; !l.scenario.trees[st.Name].has("duration") && !l.isSkipped(st.Name) {
+			open = append(open, &st.Settings)
+			full = max(full, st.Settings.FullDuration())
+		}
+	}
+	for _, d := range []time.Duration{full, atLeast} {
+		isTooLarge := func(s *Settings) bool { return !s.canLast(d) }
+		if d <= schema.Default[Settings]().Duration || slices.ContainsFunc(open, isTooLarge) {
+			continue
+		}
+		for _, s := range open {
+			s.Duration = max(s.Duration, d)
+		}
+	}
+}
+
+// canLast reports whether a run of s with duration d is small enough to be chosen without asking.
+func (s Settings) canLast(d time.Duration) bool {
+	s.Duration = d
+	memory := s.estimateMemory()
+	return s.runTime() <= maxRunTime && s.Work() <= maxDefaultWork && memory.sum() <= maxRunBytes
+}
+
+// Extended returns s with at least the duration d for the strategies that state none. It reports false if that
+// changes no strategy, as when the runs would be too large.
+func (s *Scenario) Extended(d time.Duration) (*Scenario, bool) {
+	in := s.input
+	in.minDuration = d
+	longer, err := in.load(s.binding)
+	if err != nil {
+		return s, false
+	}
+	// Callers may have changed the seeds and the thresholds of s, so take only the durations.
+	extended, isLonger := *s, false
+	extended.input, extended.Strategies = in, slices.Clone(s.Strategies)
+	for i := range extended.Strategies {
+		st := &extended.Strategies[i]
+		same := func(other Strategy) bool { return other.Name == st.Name }
+		if d := longer.Strategies[slices.IndexFunc(longer.Strategies, same)].Settings.Duration; d > st.Settings.Duration {
+			st.Settings.Duration, isLonger = d, true
+		}
+	}
+	return &extended, isLonger
+}
