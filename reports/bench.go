@@ -34,7 +34,7 @@ func Bench(b *result.Bench) *doc.Document {
 			if measured.GeneratorFellBehind() {
 				lag += " !"
 				behind++
-			} else if measured.P99 > 0 && simulated.P99 > 0 {
+			} else if measured.P99 > 0 && simulated.P99 > 0 && measured.KeepsUp() {
 				ratios = append(ratios, measured.P99/simulated.P99)
 			}
 			spread, jobTime := "", ""

@@ -60,6 +60,10 @@ type BenchRun struct {
 // Such a run says little about the servers.
 func (r BenchRun) GeneratorFellBehind() bool { return r.Lag > max(1000, r.RoundTrip/2) }
 
+// KeepsUp reports whether at least 95% of the offered operations completed. Otherwise a measured latency leaves out
+// the slowest ones, which a simulated latency includes.
+func (r BenchRun) KeepsUp() bool { return r.Throughput >= 0.95*r.Offered }
+
 // BenchRuns are repetitions of a run.
 type BenchRuns []BenchRun
 
