@@ -23,7 +23,8 @@ var (
 
 	workloadSettings = strings.Fields(`kind purpose preset key keys count fields tags popularity weights
 		write_popularity rate arrivals steps ramp clump on_off mix read_rate value_size value_sizes stored_size
-		elements type grows ttl command size order counts with_scores script script_time every over from shards sharded_keys
+		elements type grows ttl command size order counts with_scores script script_time every over from shards
+		sharded_keys
 		spread same_slot copies copied_keys split total_size read_from independent_shards burst_tag
 		slots tag_weights basis_name workers pipeline think_time keys_per_command rate_limit chunk_size pages
 		max_length flush_interval flush_count part_of share limit file format commands requests request_rate patterns`)

@@ -106,7 +106,8 @@ func (r *reader) parseRecordedLine(line []byte) error {
 // add appends a command to the recording, or to the script that called it.
 func (t *Recording) add(l recording.Line) {
 	const pipelineGap = 20 * time.Microsecond
-	c := Call{Name: commandName(l.Name), At: l.At, Rate: 1, Bytes: float64(l.ValueBytes), Count: l.Count, Facts: l.Facts}
+	c := Call{Name: commandName(l.Name), At: l.At, Rate: 1, Bytes: float64(l.ValueBytes), Count: l.Count,
+		Facts: l.Facts}
 	if command, isBuiltIn := wire.ParseCommand(c.Name); isBuiltIn {
 		c.Bytes /= float64((&recording.Call{Command: command, Count: c.Count}).Values())
 	}

@@ -288,8 +288,8 @@ func (r *reviewer) defaultHeadroom() capacity.Headroom {
 		h.CPU = 0
 	}
 	needsKeys := func(w scenario.Workload) bool { return w.Purpose != workloads.PurposeCache }
-	if r.settings.CanEvict() && !slices.ContainsFunc(r.settings.Workloads, needsKeys) { // A cache can be sized for its hit ratio.
-		h.Memory = unlessStated(h.Memory, metric.HitRate)
+	if r.settings.CanEvict() && !slices.ContainsFunc(r.settings.Workloads, needsKeys) {
+		h.Memory = unlessStated(h.Memory, metric.HitRate) // A cache can be sized for its hit ratio.
 	}
 	return h
 }
