@@ -192,7 +192,8 @@ slo = ["p50 < 600us"]
 workload.w = { kind = "batch", keys = "k:%d", count = 20_000, command = "mget", size = 40, rate = "200/s" }`,
 	},
 
-	"new keys without a TTL": {noFix: true, works: "expire-keys eviction", file: standalone + `node.maxmemory = "2MB"
+	"new keys without a TTL": {works: "expire-keys eviction more-memory", never: "compress-values upgrade",
+		file: standalone + `node.maxmemory = "2MB"
 workload.w = { kind = "keys", keys = "k:%d", count = 200_000, prefill = 0, value_size = "10KB", rate = "100/s",
 	mix.set = 1 }`},
 	"new keys that fit in more memory": {isQuick: true, works: "more-memory", file: standalone + `node.maxmemory = "7MB"
