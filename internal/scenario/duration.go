@@ -111,9 +111,10 @@ func (s *Scenario) Extended(d time.Duration) (*Scenario, bool) {
 	extended.input, extended.Strategies = in, slices.Clone(s.Strategies)
 	for i := range extended.Strategies {
 		st := &extended.Strategies[i]
-		same := func(other Strategy) bool { return other.Name == st.Name }
-		if d := longer.Strategies[slices.IndexFunc(longer.Strategies, same)].Settings.Duration; d > st.Settings.Duration {
-			st.Settings.Duration, isLonger = d, true
+		for _, other := range longer.Strategies {
+			if other.Name == st.Name && other.Settings.Duration > st.Settings.Duration {
+				st.Settings.Duration, isLonger = other.Settings.Duration, true
+			}
 		}
 	}
 	return &extended, isLonger

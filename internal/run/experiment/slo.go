@@ -4,6 +4,7 @@ import (
 	"math"
 	"slices"
 
+	"hotslot/internal/metric"
 	"hotslot/internal/run/ranking"
 	"hotslot/internal/scenario"
 	"hotslot/result"
@@ -35,7 +36,9 @@ func (e *experiment) judgeSLO(s *result.Strategy, settings *scenario.Settings, p
 	}
 	for _, t := range e.scenario.SLOOf(s.Name) {
 		judged := e.judge(t, paired)
-		if t.IsMoot(judged.Value) {
+		// Later traffic can still free the operations that hang in an unfinished outage, so only its length counts.
+		isInOutage := s.Accounting.Fault != nil && !s.Accounting.Fault.Recovered
+		if t.IsMoot(judged.Value) || isInOutage && t.IsDefault && t.Caps(metric.Unanswered) {
 			continue
 		}
 		if e.dependsOnStart(t, judged.Verdict, s, paired) {
