@@ -77,20 +77,19 @@ func (j *job) trackTask(cmd *migration.AdminCommand) {
 	}
 }
 
-// Finish counts the atomic tasks that are still running, or that ended after their tool had stopped polling,
-// because the servers carry on without it. Call it once, at the end of the run.
-//
-// A migration that ended after the measurement window, and therefore without load, counts as unfinished.
+// Finish fixes the result of [Operator.Migrations], since later progress would be without load. It counts the atomic
+// tasks that are still running, or that ended after their tool had stopped polling, because the servers carry on
+// without it. Call it once, at the end of the measurement window.
 func (o *Operator) Finish() {
+	o.finished = []*Migration{}
 	for _, j := range o.jobs {
-		if j.Ended > o.Span.To {
-			j.Ended = sim.Never
-		}
+		m := j.Migration
 		for _, number := range j.tasks {
 			t := o.Nodes[0].Shared().AtomicTask(number)
-			j.recordTask(&t)
-			j.Retries += t.Retries
+			m.recordTask(&t)
+			m.Retries += t.Retries
 		}
+		o.finished = append(o.finished, &m)
 	}
 }
 
@@ -116,6 +115,9 @@ type Pace struct {
 func (o *Operator) Migrations() (all []*Migration) {
 	if o == nil {
 		return nil
+	}
+	if o.finished != nil {
+		return o.finished
 	}
 	for _, j := range o.jobs {
 		all = append(all, &j.Migration)

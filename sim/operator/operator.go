@@ -38,6 +38,7 @@ type Operator struct {
 	id       sim.ActorID
 	sessions []*session
 	jobs     []*job
+	finished []*Migration // see Finish
 	seq      uint64
 }
 
