@@ -24,9 +24,16 @@ type outage struct {
 	ongoing  bool          // the run ends first
 }
 
-// touches reports whether interval i of a recorder holds operations that o affects.
+// touches reports whether interval i of a recorder holds operations that o affects. That includes those that start
+// just after it, while queues drain. It judges whole buckets, so that the windows of thresholds make no difference.
 func (o outage) touches(r *clientstats.Recorder, i int) bool {
-	return r.EndOf(i).Add(r.Series[i].Max()) >= o.since && i <= r.IntervalAt(o.to)
+	from := (r.EndOf(i) - 1) / sim.Time(r.Bucket) * sim.Time(r.Bucket)
+	first, end := r.Between(from, from.Add(r.Bucket))
+	var longest time.Duration
+	for j := first; j < end; j++ {
+		longest = max(longest, r.Series[j].Max())
+	}
+	return from.Add(r.Bucket+longest) >= o.since && from <= o.to.Add(clientstats.HangTime)
 }
 
 // recoveryTime returns the length of the longest outage. If the run ends during an outage, it returns the
@@ -86,12 +93,12 @@ func (r *Run) outages() (all []outage) {
 	return all
 }
 
-// excusedBy returns the outages that q leaves out.
+// excusedBy returns the outages that q leaves out. One that nothing can end is the state of the system from then on.
 func (r *Run) excusedBy(q result.Quantity) []outage {
 	if !q.OutsideOutages {
 		return nil
 	}
-	return r.outages()
+	return slices.DeleteFunc(r.outages(), func(o outage) bool { return o.ongoing && r.cl.NeverRecovers })
 }
 
 // onsets returns the times of the faults and of all kills, in order. One event, such as a rolling restart, can
@@ -192,7 +199,8 @@ func (r *Run) describeOutages(f *result.Fault, faults []int, outages []outage) {
 		if recovered && o.to.Sub(o.from) == took {
 			f.Tail = r.tailOf(o)
 		}
-		operations += r.clients.all.startedBetween(o.from, o.to)
+		begin, end := r.bucketStart(o.from), min(r.cl.Span.To, r.bucketStart(o.to).Add(r.cl.Span.Bucket))
+		operations += float64(float64(r.clients.all.started(begin, end)) * ratio(float64(o.to-o.from), float64(end-begin)))
 	}
 	all := &r.clients.all
 	f.Failed = float64(all.failedIn(0, sim.Never, "") - all.without(outages).failedIn(0, sim.Never, ""))

@@ -55,8 +55,12 @@ func (r *Run) timeToComplete(began sim.Time, done float64) float64 {
 
 func (r *Run) timeForWorkload(i int) (until float64) {
 	spec := r.clients.workloads[i].Spec
+	rate := spec.Rate
 	for _, step := range spec.Steps {
-		until = max(until, r.timeToObserve(sim.Time(step.At)))
+		if at := sim.Time(step.At); step.Rate > rate || at >= r.cl.Span.To { // Less load needs no time to show.
+			until = max(until, r.timeToObserve(at))
+		}
+		rate = step.Rate
 	}
 	if ramp := spec.Ramp; ramp != nil {
 		if end := sim.Time(ramp.From).Add(ramp.Over.Mean()); end > r.cl.Span.To {

@@ -119,7 +119,7 @@ client   = { timeout = "0s" }
 kind  = "keys"
 keys  = "user:%%d"
 count = 1000
-rate  = "10k/s"
+rate  = "1k/s"
 [event.lose]
 at   = "random(2s, 3s)"
 do   = "crash-host"
