@@ -93,8 +93,8 @@ func TestMemoryThatFillsLater(t *testing.T) {
 		{"volatile-lru", "errors.rate < 0.1%", set, result.Fail},
 		{"volatile-lru", "errors.rate < 0.1%", setex, result.Pass},
 		{"allkeys-lru", "errors.rate < 0.1%", set, result.Pass},
-		{"volatile-lru", "memory.time_to_full > 108s", set, result.Pass},
-		{"volatile-lru", "memory.time_to_full > 128s", set, result.Fail},
+		{"volatile-lru", "memory.time_to_full > 108s, memory.needed < 1000%", set, result.Pass},
+		{"volatile-lru", "memory.time_to_full > 128s, memory.needed < 1000%", set, result.Fail},
 		{"allkeys-lru", "evicted_keys == 0", set, result.Inconclusive},
 		{"allkeys-lru", "evicted_keys < 1000", strings.Replace(set, "0.1", "1", 1), result.Pass},
 		{"allkeys-lru", "memory.utilization.max < 50%", set, result.Fail},
@@ -105,8 +105,8 @@ func TestMemoryThatFillsLater(t *testing.T) {
 		{"volatile-lru", "errors.rate < 0.1%", stream + `500; arrivals = "constant"`, result.Pass},
 		{"volatile-lru", "errors.rate < 0.1%", stream + `5000; arrivals = "constant"`, result.Fail},
 	} {
-		text := fmt.Sprintf(`slo = [%q]; node = { maxmemory = "10.34MB", maxmemory_policy = %q }; %s`,
-			test.slo, test.policy, test.workload)
+		text := fmt.Sprintf(`slo = ["%s"]; node = { maxmemory = "10.34MB", maxmemory_policy = %q }; %s`,
+			strings.ReplaceAll(test.slo, ", ", `", "`), test.policy, test.workload)
 		if got := lastStrategy(t, text).SLO.Verdict; got != test.want {
 			t.Errorf("%s: got %s, want %s", text, got, test.want)
 		}

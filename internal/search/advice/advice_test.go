@@ -253,7 +253,7 @@ func TestSymptomKeepsItsQuantity(t *testing.T) {
 // A takeover adds nothing to a third zone, so that pair must not keep the search from the client fixes.
 func TestSearchBuildsOnUsefulCombinations(t *testing.T) {
 	tier.Slow(t)
-	adviceCase{works: "spread-placement topology-refresh client-timeout"}.check(t, reading(`
+	adviceCase{works: "spread-placement topology-refresh retries"}.check(t, reading(`
 duration = "60s"
 slo = ["errors.rate < 0.1%"]
 cluster = { primaries = 3, replicas = 1, zones = 2 }

@@ -57,7 +57,7 @@ var shippedCases = []adviceCase{
 	{file: "value-encodings", works: "compress-values", slo: "throughput > 4400/s"},
 	{file: "node-timeout", strategy: "timeout-15s", works: "shorter-node-timeout",
 		slo: "outage.longest < 10s", isQuick: true},
-	{file: "replica-validity-factor", works: "more-replicas-and-retries"},
+	{file: "replica-validity-factor", works: "more-replicas-and-retries", set: "duration=240s"},
 	{file: "replica-migration", strategy: "not-allowed", works: "allow-replica-migration-and-retries", sweeps: true},
 	{file: "replica-migration", strategy: "barrier-2", works: "lower-migration-barrier-and-retries", sweeps: true},
 	{file: "minority-primary", works: "min-replicas", partial: true},

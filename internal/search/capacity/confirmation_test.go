@@ -34,11 +34,12 @@ func TestRareSlowCommand(t *testing.T) {
 	}
 }
 
+// A job that is due only after the run must not be left out of the answer.
 func TestBurstThatIsNotDue(t *testing.T) {
 	tier.Slow(t)
 	t.Parallel()
-	if _, found := search(t, "hourly-burst", Options{Options: lab.Options{Operations: 8e6}}); found[0].Factor[0] < 4 {
-		t.Errorf("the SLO holds up to %v, but a plain run meets it at 4 times the load", found[0].Factor)
+	if _, found := search(t, "hourly-burst", Options{Options: lab.Options{Operations: 8e6}}); found[0].Factor[1] > 1 {
+		t.Errorf("the SLO holds up to %v, but the burst breaks it at today's load", found[0].Factor)
 	}
 }
 

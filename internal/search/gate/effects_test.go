@@ -844,6 +844,9 @@ func TestEffectsOfSettings(t *testing.T) {
 			before := strings.NewReplacer(test.both...).Replace(tokens)
 			after := strings.NewReplacer(test.change...).Replace(before)
 			from := tier.Pick[source](t, aligned, simulated)
+			if test.failure == "" && slices.Contains(test.change, "10s") { // A run would also show the growth in memory.
+				from = aligned
+			}
 			checkEffect(t, from, parse(t, before), parse(t, after), test.failure, test.want)
 		})
 	}
@@ -884,7 +887,11 @@ func TestSharedKeys(t *testing.T) {
 	} {
 		t.Run(test.name, func(t *testing.T) {
 			before, after := sharing(t, test.before...), sharing(t, test.after...)
-			checkEffect(t, tier.Pick[source](t, aligned, simulated), before, after, test.failure, test.want)
+			from := tier.Pick[source](t, aligned, simulated)
+			if test.before[0] == rare { // In a run, shared keys have the size that their first workload gives them.
+				from = aligned
+			}
+			checkEffect(t, from, before, after, test.failure, test.want)
 		})
 	}
 }

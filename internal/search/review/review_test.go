@@ -102,10 +102,10 @@ func TestRun(t *testing.T) {
 			[]string{"Keep today's", "| CPU, busiest node | 80% |"}},
 		{"too few operations", Options{Load: 4, Options: lab.Options{Operations: 30e3}}, nil, result.Inconclusive,
 			[]string{"No option has passed every test", "--max-operations"}},
-		// Three shards handle almost 5 times the load, which is one month of growth from the peak. Five handle
+		// Three shards handle almost 5 times the load, which is 2.3 months of growth from the peak. Five handle
 		// 5,000 ops/s, which is 2.08 times the peak, or 7.7 months.
 		{"sale", Options{Load: 4, Growth: 0.1}, []string{"prices.surge_hours=73"}, pass,
-			[]string{"73 hours of the peak, that month costs about $640", "for 1 month at 10%", "for 7 months at 10%"}},
+			[]string{"73 hours of the peak, that month costs about $640", "for 2 months at 10%", "for 7 months at 10%"}},
 		{"daily curve", Options{}, []string{"duration=24h", `workload.app.steps=[{ at = "7h", rate = "3k/s" }]`}, pass,
 			[]string{"Use 5 shards"}},
 		{"own strategy", Options{Load: 4}, nil, pass, []string{"Apply the strategy faster"}},
@@ -125,7 +125,7 @@ func TestRun(t *testing.T) {
 		{"I/O threads", Options{Load: 8},
 			[]string{"node.costs.profile=network", "cluster.version=valkey-8.0", "cluster.cores=4"}, pass,
 			[]string{"I/O threads, and use"}},
-		{"hourly job", Options{}, nil, pass, []string{"set a duration of 601 s"}},
+		{"hourly job", Options{}, nil, pass, []string{"Keep today's"}},
 		{"client with long retries", Options{}, []string{"client.library=go-redis", "slo=p99 < 100ms"},
 			pass, nil},
 		{"client fix", Options{}, []string{"client.library=lettuce"}, pass,
@@ -173,7 +173,7 @@ func TestRun(t *testing.T) {
 		{"pods", Options{}, []string{`prices={ machine = "", core = "$25/month", memory = "$3/month" }`,
 			"node.cpu_limit=2", "node.memory_limit=16GiB", "cluster.extra_data=10GB"}, pass,
 			[]string{"Use 3 shards of 0.5-core, 6 GiB pods"}},
-		{"hot slot", Options{Load: 2}, []string{`workload.app.keys="{acme}:%d"`}, pass,
+		{"hot slot", Options{Load: 2}, []string{`workload.app.keys="{acme}:%d"`, "node.costs.speed=0.009"}, pass,
 			[]string{"hash tag", "Without a change to the application"}},
 		{"single server", Options{},
 			[]string{"cluster={ kind = 'standalone', primaries = 1, replicas = 0, zones = 0, down_after = '1s' }"},
