@@ -50,7 +50,8 @@ func DescribeInvented(e *result.Evidence) string {
 	var all []string
 	for _, in := range e.Inputs {
 		if in.Basis == result.Invented {
-			all = append(all, fmt.Sprintf("Inconclusive, because the %s is invented: %s. To find out, %s, and import that. "+
+			all = append(all, fmt.Sprintf("Inconclusive, because the %s is invented: %s. "+
+				"To find out, %s, and import that. "+
 				"Or set it in the scenario, and remove the [[basis.inputs]] table named %q.",
 				in.Name, cmp.Or(in.Detail, "no source shows it"), cmp.Or(in.Remedy, "measure it"), in.Name))
 		}

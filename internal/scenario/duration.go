@@ -42,7 +42,8 @@ func (s *Settings) FullDuration() time.Duration {
 		if e.Do.Has(fault.Fault) && e.Do.Has(fault.CausesOutage) {
 			lasts += 2 * min(timeout, cmp.Or(lasts, timeout))
 		}
-		end = max(end, observed(time.Duration(max(first.When.At, first.When.Until).Add(time.Duration(delay)).Add(lasts))))
+		start := max(first.When.At, first.When.Until).Add(time.Duration(delay))
+		end = max(end, observed(time.Duration(start.Add(lasts))))
 	}
 	return s.DurationUntil(end.Seconds())
 }

@@ -146,7 +146,8 @@ func (db *DB) ProjectCopyOnWrite(view *slots.Table, owner slots.Owner, rates []f
 			}
 			targets := c.targets(key)
 			writes, released := rates[key]*seconds/targets, 0.0 // for each target
-			if releases {                                       // This puts the result within 12% of the peak of (1 - exp(-writes t))(1 - t).
+			if releases {
+				// This puts the result within 12% of the peak of (1 - exp(-writes t))(1 - t).
 				released = 6 / (writes + 8)
 			}
 			bytes := db.Values[key] / max(1, db.elementsOf(key))

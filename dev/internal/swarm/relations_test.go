@@ -67,14 +67,16 @@ var troubles = map[string]func(r *rand.Rand) question{
 	"recovery": func(r *rand.Rand) question {
 		library := oneOf(r, "go-redis", "ioredis", "jedis", "lettuce", "lettuce@6.8", "redis-py", "redisson")
 		return question{seconds: oneOf(r, 3, 6, 12), rate: 200, workload: `keys = "k:%d", count = 1000`,
-			slo: oneOf(r, nil, []string{"recovery_time < 2s"}, []string{"errors.rate{workload: %s} from 2s to 4s < 1%"}),
+			slo: oneOf(r, nil, []string{"recovery_time < 2s"},
+				[]string{"errors.rate{workload: %s} from 2s to 4s < 1%"}),
 			settings: []string{`cluster.node_timeout = "3s"`, fmt.Sprintf("client.library = %q", library),
 				fmt.Sprintf(`event.e = { at = "2s", do = %q, node = "primary 0" }`, oneOf(r, "kill", "crash-host"))}}
 	},
 	"window": func(r *rand.Rand) question {
 		return question{seconds: 3, rate: 300, workload: `keys = "k:%d", count = 1000`,
 			slo: []string{oneOf(r, "p99{workload: %s} during e < 100ms", "max{workload: %s} < 100ms")},
-			settings: []string{fmt.Sprintf(`event.e = { at = "%dms", do = "freeze", node = "primary 0", for = "600ms" }`,
+			settings: []string{fmt.Sprintf(
+				`event.e = { at = "%dms", do = "freeze", node = "primary 0", for = "600ms" }`,
 				oneOf(r, 1500, 3000, 3700))}}
 	},
 }

@@ -61,8 +61,8 @@ type completed struct {
 	p99        float64 // ms
 }
 
-// measureCompleted simulates the seed with the given index, and measures it as the load generator did. That left out the
-// operations that were still waiting at the end, which a result includes.
+// measureCompleted simulates the seed with the given index, and measures it as the load generator did. That left out
+// the operations that were still waiting at the end, which a result includes.
 func measureCompleted(ctx context.Context, s scenario.Scenario, seed int) (completed, error) {
 	s.Seed += uint64(seed)
 	cl, err := hotslot.Assemble(&s, nil)

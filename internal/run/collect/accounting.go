@@ -32,7 +32,8 @@ func (r *Run) OutageSeconds(t checker.Tally) float64 {
 func (r *Run) isOngoing(t checker.Tally) bool {
 	const gaps = 5
 	quiet := r.cl.Span.To.Sub(t.Last)
-	return t.Failed > 0 && quiet <= max(time.Duration(r.cl.Span.To)/100, gaps*t.Last.Sub(t.First)/time.Duration(t.Failed))
+	return t.Failed > 0 &&
+		quiet <= max(time.Duration(r.cl.Span.To)/100, gaps*t.Last.Sub(t.First)/time.Duration(t.Failed))
 }
 
 // eventRecords says what became of each scenario event, ignoring repeats.

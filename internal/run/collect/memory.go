@@ -62,7 +62,8 @@ func (r *Run) project() []projection {
 	for i, o := range r.cl.Outlooks {
 		growth := 0.0
 		if i < len(r.cl.MemorySamples) && r.collectionsGrow() {
-			growth = steadyGrowth(r.cl, r.cl.MemorySamples[i], func(s cluster.MemorySample) int64 { return s.Collections })
+			collections := func(s cluster.MemorySample) int64 { return s.Collections }
+			growth = steadyGrowth(r.cl, r.cl.MemorySamples[i], collections)
 		}
 		p := &all[i]
 		p.needed, _ = o.Needed(metric.Horizon.Seconds(), growth)

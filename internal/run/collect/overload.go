@@ -67,7 +67,8 @@ func (r *Run) FallsBehind() bool {
 func (r *Run) backlogGrows(of *group) bool {
 	const slight, obvious = 0.005, 0.05
 	span, g := &r.cl.Span, *of
-	g.recorders = slices.DeleteFunc(slices.Clone(g.recorders), func(r *clientstats.Recorder) bool { return r.ClosedLoop })
+	isClosedLoop := func(r *clientstats.Recorder) bool { return r.ClosedLoop }
+	g.recorders = slices.DeleteFunc(slices.Clone(g.recorders), isClosedLoop)
 	started, inFlight := float64(g.started(span.From, span.To)), g.inFlight(span)[span.IntervalAt(span.From):]
 	final := inFlight[len(inFlight)-1] - int64(g.stranded)
 	growth := float64(final - inFlight[0])

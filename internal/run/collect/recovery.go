@@ -200,7 +200,8 @@ func (r *Run) describeOutages(f *result.Fault, faults []int, outages []outage) {
 			f.Tail = r.tailOf(o)
 		}
 		begin, end := r.bucketStart(o.from), min(r.cl.Span.To, r.bucketStart(o.to).Add(r.cl.Span.Bucket))
-		operations += float64(float64(r.clients.all.started(begin, end)) * ratio(float64(o.to-o.from), float64(end-begin)))
+		share := ratio(float64(o.to-o.from), float64(end-begin))
+		operations += float64(share * float64(r.clients.all.started(begin, end)))
 	}
 	all := &r.clients.all
 	f.Failed = float64(all.failedIn(0, sim.Never, "") - all.without(outages).failedIn(0, sim.Never, ""))

@@ -31,7 +31,7 @@ event.kill = { at = "1s", do = "kill", node = "primary 0" }
 client.library = "lettuce@6.8"
 `
 
-// A third of the operations fail, and briefly all, whether the run ends before or after the first of them has timed out.
+// A third of the operations fail, and briefly all, whether the run ends before or after the first has timed out.
 func TestHangingOperationsAreErrors(t *testing.T) {
 	for _, duration := range []string{"20s", "70s"} {
 		s := runFor(t, duration, `slo = ["errors.rate < 10%"]`+lettuceOutage).Strategies[0]
@@ -112,9 +112,10 @@ workload.app = { kind = "keys", keys = "{a}%d", count = 100, rate = "100/s" }
 		"long job": {fast, job + `size = 12_000, workers = 1, pipeline = 10 }`, result.Pass},
 		"event": {`slo = ["p99 during e < 100ms"]`,
 			`event.e = { at = "14s", do = "freeze", node = "all", for = "500ms" }`, result.Fail},
-		"failover": {`slo = ["recovery_time < 30s"]`, `event.e = { at = "2s", do = "kill", node = "primary of key {a}" }`,
-			result.Pass},
-		"no recovery": {`slo = ["recovery_time < 40s"]`, `event.e = { at = "2s", do = "partition", node = "primary of key {a}" }
+		"failover": {`slo = ["recovery_time < 30s"]`,
+			`event.e = { at = "2s", do = "kill", node = "primary of key {a}" }`, result.Pass},
+		"no recovery": {`slo = ["recovery_time < 40s"]`,
+			`event.e = { at = "2s", do = "partition", node = "primary of key {a}" }
 			client.refresh_on_error = false`, result.Fail},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -144,7 +145,8 @@ event.e = { at = "2s", do = "kill", node = "primary 0"`+lasts+" }").Strategies[0
 }
 
 func TestDefaultDurationHasALimit(t *testing.T) {
-	r := runFor(t, "", `workload.w = { kind = "keys", keys = "k", rate = "1k/s", steps = [{ at = "24h", rate = "2k/s" }] }`)
+	r := runFor(t, "", `
+workload.w = { kind = "keys", keys = "k", rate = "1k/s", steps = [{ at = "24h", rate = "2k/s" }] }`)
 	if r.Duration != 10 || r.Strategies[0].SLO.Verdict != result.Inconclusive || r.NeededDuration() < 24*time.Hour {
 		t.Errorf("got %+v after %v s, want an inconclusive run of 10 s", r.Strategies[0].SLO, r.Duration)
 	}

@@ -40,22 +40,25 @@ func TestMemoryIsProjected(t *testing.T) {
 		"never written": {a + `count = 2000; prefill = 0.5; rate = "50/s"`, 1000},
 		"hot set": {a + setex + `count = 4000; ttl = "40s"; popularity = "hot-set(0.1, 0.5)"`,
 			alive(400, 1000) + alive(3600, 1000)},
-		"split":  {a + setex + `count = 2000; ttl = "20s"` + b + setex + `count = 2000; ttl = "20s"`, alive(2000, 2000)},
+		"split": {a + setex + `count = 2000; ttl = "20s"` + b + setex + `count = 2000; ttl = "20s"`,
+			alive(2000, 2000)},
 		"shared": {a + setex + `count = 2000; ttl = "20s"` + b + set + `count = 2000`, 1000 + alive(2000, 2000)/2},
 		"later step": {a + setex + `count = 2000; ttl = "20s"; steps = [{ at = "500ms", rate = "100/s" }]`,
 			alive(2000, 2000)},
 		"job": {`[workload.a]; kind = "burst"; keys = "k:%d"; value_size = "10kB"; count = 2000; prefill = 0; ` +
 			`command = "setex"; size = 100; every = "10s"; from = "0s"; ttl = "50s"`, 500},
-		"prefill":             {a + setex + `count = 2000; prefill = 1; ttl = "1s"`, 2000},
-		"imported":            {a + setex + `count = 2000; basis_name = "a"; ttl = "1s"`, 2000},
-		"total size":          {a + setex + `total_size = "20.68MB"; ttl = "1s"`, 2000},
-		"shorter ttl":         {a + setex + `count = 2000; ttl = "40s"` + shorter, alive(2000, 500)},
-		"shorter ttl, stated": {a + setex + `total_size = "20.68MB"; ttl = "40s"` + shorter, 2000 * alive(2000, 500) / alive(2000, 2000)},
+		"prefill":     {a + setex + `count = 2000; prefill = 1; ttl = "1s"`, 2000},
+		"imported":    {a + setex + `count = 2000; basis_name = "a"; ttl = "1s"`, 2000},
+		"total size":  {a + setex + `total_size = "20.68MB"; ttl = "1s"`, 2000},
+		"shorter ttl": {a + setex + `count = 2000; ttl = "40s"` + shorter, alive(2000, 500)},
+		"shorter ttl, stated": {a + setex + `total_size = "20.68MB"; ttl = "40s"` + shorter,
+			2000 * alive(2000, 500) / alive(2000, 2000)},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			for _, warmup := range []string{"0s", "60s"} {
-				s := lastStrategy(t, fmt.Sprintf(`warmup = %q; node.maxmemory = "100MB"; slo = ["memory.max < 1GB"]; %s`,
+				s := lastStrategy(t, fmt.Sprintf(
+					`warmup = %q; node.maxmemory = "100MB"; slo = ["memory.max < 1GB"]; %s`,
 					warmup, test.workloads))
 				if got := float64(s.SLO.Thresholds[0].Value) / keyBytes; math.Abs(got/test.keys-1) > 0.06 {
 					t.Errorf("after %s, memory.max is that of %.0f keys, want %.0f", warmup, got, test.keys)

@@ -24,7 +24,8 @@ func statedSLO(s *scenario.Scenario, strategy string) (all []result.Condition) {
 // whether a strategy is acceptable.
 func (e *experiment) judgeSLO(s *result.Strategy, settings *scenario.Settings, paired [][]*sample) result.SLO {
 	slo := result.SLO{Verdict: result.Pass, Distance: 1, Invented: e.scenario.Basis.Invented()}
-	until, lastEvent := 0.0, 0.0 // the time that the runs need in all and for their events, in seconds since their start
+	// The time that the runs need in all and for their events, in seconds since their start.
+	until, lastEvent := 0.0, 0.0
 	if !e.scenario.IsExcerpt() {
 		for _, u := range s.Accounting.Unfinished {
 			slo.Unfinished = append(slo.Unfinished, u.Subject)

@@ -174,8 +174,9 @@ func (t *Trial) changes() patch.Patch {
 		run = run.Set("load", patch.Number(text.Round(t.factor*s.Load, digits)))
 	}
 	// The default duration depends on the load and the events, so a run that the lab has designed must state it.
-	isDesigned, isExtended := t.Name == "", s.Duration > schema.Default[scenario.Settings]().Duration
-	if s.Warmup != written.Warmup || s.Duration != written.Duration || isDesigned && isExtended && !t.states("duration") {
+	isDesigned := t.Name == ""
+	isExtended := !t.states("duration") && s.Duration > schema.Default[scenario.Settings]().Duration
+	if s.Warmup != written.Warmup || s.Duration != written.Duration || isDesigned && isExtended {
 		run = run.Set("warmup", s.Warmup).Set("duration", s.Duration)
 	}
 	return slices.Concat(t.variant.Patch, run)

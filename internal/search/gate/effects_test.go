@@ -844,7 +844,7 @@ func TestEffectsOfSettings(t *testing.T) {
 			before := strings.NewReplacer(test.both...).Replace(tokens)
 			after := strings.NewReplacer(test.change...).Replace(before)
 			from := tier.Pick[source](t, aligned, simulated)
-			if test.failure == "" && slices.Contains(test.change, "10s") { // A run would also show the growth in memory.
+			if test.failure == "" && slices.Contains(test.change, "10s") { // A run also shows the growth in memory.
 				from = aligned
 			}
 			checkEffect(t, from, parse(t, before), parse(t, after), test.failure, test.want)

@@ -105,7 +105,8 @@ func TestRun(t *testing.T) {
 		// Three shards handle almost 5 times the load, which is 2.3 months of growth from the peak. Five handle
 		// 5,000 ops/s, which is 2.08 times the peak, or 7.7 months.
 		{"sale", Options{Load: 4, Growth: 0.1}, []string{"prices.surge_hours=73"}, pass,
-			[]string{"73 hours of the peak, that month costs about $640", "for 2 months at 10%", "for 7 months at 10%"}},
+			[]string{"73 hours of the peak, that month costs about $640",
+				"for 2 months at 10%", "for 7 months at 10%"}},
 		{"daily curve", Options{}, []string{"duration=24h", `workload.app.steps=[{ at = "7h", rate = "3k/s" }]`}, pass,
 			[]string{"Use 5 shards"}},
 		{"own strategy", Options{Load: 4}, nil, pass, []string{"Apply the strategy faster"}},
