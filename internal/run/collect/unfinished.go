@@ -86,7 +86,7 @@ func (r *Run) timeForEvent(i int) float64 {
 		return r.timeToComplete(due, 0)
 	case g != nil && g.Ended == sim.Never:
 		return r.timeToComplete(g.Started, ratio(float64(g.Moved), float64(g.Slots)))
-	case e.For == 0 && e.Do.Has(fault.Crashes|fault.Partitions): // The cluster has yet to notice.
+	case e.For == 0 && e.Do.Has(fault.Partitions): // Unlike a crash, it may have no effect until the cluster notices.
 		return r.timeToObserve(due.Add(FailureTimeout(r.cl)))
 	}
 	return r.timeToObserve(due.Add(e.For))

@@ -144,6 +144,15 @@ event.e = { at = "2s", do = "kill", node = "primary 0"`+lasts+" }").Strategies[0
 	}
 }
 
+func TestLossOfAReplicaNeedsNoLongRun(t *testing.T) {
+	s := runFor(t, "2s", `cluster.replicas = 1
+workload.w = { kind = "keys", keys = "k:%d", count = 100, rate = "100/s" }
+event.e = { at = "2s", do = "kill", node = "replica 0.0" }`).Strategies[0]
+	if !s.SLO.IsMet() {
+		t.Errorf("got %+v, want a pass", s.SLO)
+	}
+}
+
 func TestDefaultDurationHasALimit(t *testing.T) {
 	r := runFor(t, "", `
 workload.w = { kind = "keys", keys = "k", rate = "1k/s", steps = [{ at = "24h", rate = "2k/s" }] }`)
