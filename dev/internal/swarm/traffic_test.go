@@ -57,6 +57,7 @@ func faultFreeConfig(seed uint64) cluster.Config {
 	c.Network.ZoneLatency, c.Client.Zones = nil, nil
 	c.Node.Maxmemory, c.Node.OutputLimit = 0, node.OutputLimit{}
 	c.Client.Timeout = pick(d, 0, 0, 300*us, 2*time.Millisecond)
+	c.Client.Deadline = 0 // Like a timeout, it would close connections while the backlog drains.
 	c.Client.Retries, c.Client.RefreshOnError, c.Client.RefreshInterval, c.Client.Stateless = 0, false, 0, false
 	c.Client.InitialSlotMap = pick(d, client.SlotMapCurrent, client.SlotMapCurrent, client.SlotMapShifted,
 		client.SlotMapPrimaries+"2")
