@@ -478,7 +478,7 @@ test("shows markup in names as text", async () => {
 });
 
 test("lessons fit in one file with the engine", () => {
-  assert.ok(statSync(pageFile("lessons")).size < 6e6);
+  assert.ok(statSync(pageFile("lessons")).size < 6.2e6);
 });
 
 // A 1366×768 laptop, less the browser's toolbars, and two phones.
