@@ -42,6 +42,7 @@ type Run struct {
 	work       map[int][]Work // cached results of Work
 
 	Diagnostics []result.Diagnostic // what the metric "findings" counts; the caller sets it
+	Window      Window              // nil, except in the result of [Run.Within]
 
 	shardKeys [][]int // by workload; see keysPerShard
 }

@@ -154,9 +154,15 @@ func (t *thread) slowDeletion(c serverstats.Category) (key wire.Key, ok bool) {
 }
 
 // eventOn returns the longest scenario event with one of the given actions that hit a node or its
-// primary, or nil. A repeat has the name of its original.
+// primary, or nil. It must act in the window, or in a busy period that reaches into it. A repeat has the name of its
+// original.
 func (p *pass) eventOn(node int, actions ...fault.Do) (found *fault.Event) {
+	periods := p.longPeriods(node, p.delay.long())
 	for i, targets := range p.cl.Timeline.Targets {
+		at := p.cl.Timeline.StartTimes[i]
+		if at == sim.Never || !p.Window.Overlaps(at, p.endOf(i)) && !includes(periods, at) {
+			continue
+		}
 		e, direct := p.cl.Config.Events[i], slices.Contains(targets, node)
 		isFirstOnPrimary := found == nil && slices.Contains(targets, p.primaryOf(node))
 		isLongestOnNode := direct && (found == nil || e.Duration > found.Duration)
