@@ -734,31 +734,18 @@ func (p *pass) findPromotions() (all []promotion) {
 			state[e.Node].last = e
 		case wire.EventManualFailover, wire.EventManualFailoverEnd:
 			state[e.Node].manual = e.Kind == wire.EventManualFailover
+		case wire.EventTryFailover:
+			state[e.About].unannounced = e.A != 0
 		case wire.EventBecamePrimary:
 			if e.About != slots.None && e.About != e.Node {
-				old, unannounced := &state[e.About], p.sentinelFailoverBefore(e.At)
-				manual := state[e.Node].manual || p.isRequested(e) || unannounced
-				all = append(all, promotion{e, old.last, old.wasDown, manual, partitions > 0, unannounced})
+				old := &state[e.About]
+				manual := state[e.Node].manual || old.unannounced
+				all = append(all, promotion{e, old.last, old.wasDown, manual, partitions > 0, old.unannounced})
 			}
 			state[e.Node].manual = false
 		}
 	}
 	return all
-}
-
-// isRequested reports whether a scenario event asked for the promotion e.
-func (p *pass) isRequested(e wire.Event) bool {
-	return p.eventOn(int(e.Node), fault.DoFailover, fault.DoTakeover) != nil
-}
-
-// sentinelFailoverBefore reports whether a scenario event asked a Sentinel for a failover before t.
-func (p *pass) sentinelFailoverBefore(t sim.Time) bool {
-	for i, at := range p.cl.Timeline.StartTimes {
-		if p.cl.Shape.Sentinels > 0 && p.cl.Config.Events[i].Do == fault.DoFailover && at <= t {
-			return true
-		}
-	}
-	return false
 }
 
 func detectFalseFailover(p *pass) {
