@@ -1,6 +1,7 @@
 package diagnosis_test
 
 import (
+	"fmt"
 	"math"
 	"os"
 	"slices"
@@ -135,6 +136,19 @@ func TestBigKeyStartsAtOneMiB(t *testing.T) {
 		got := slices.ContainsFunc(s.Diagnostics, func(d result.Diagnostic) bool { return d.Rule == "big-key" })
 		if got != want {
 			t.Errorf("a value of %s is reported as a big key: %t, want %t", size, got, want)
+		}
+	}
+}
+
+// With 24 batches per second, the consumers can take 20% more than arrives. With 6, they take 30% of it.
+func TestListGrowsOnlyIfItsConsumersFallBehind(t *testing.T) {
+	for seed := range tier.Pick(t, 3, 12) {
+		for rate, want := range map[string]bool{`"24/s"`: false, `"6/s"`: true} {
+			s := variant(t, "drained-list", "seed     = 2", fmt.Sprint("seed = ", seed), `"24/s"`, rate,
+				"20k/s", "2k/s", "1000", "100")
+			if got := s.Diagnostic(result.Info, "growing-collection") != nil; got != want {
+				t.Errorf("seed %d, %s batches: the list grows: %t, want %t", seed, rate, got, want)
+			}
 		}
 	}
 }
