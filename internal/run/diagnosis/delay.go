@@ -272,7 +272,7 @@ var (
 
 // replyLimit returns the time after which clients give up on a reply, or 0 if they never do, and its setting.
 func (p *pass) replyLimit() (time.Duration, patch.Path) {
-	if c := &p.cl.Config.Client; c.Timeout == 0 {
+	if c := &p.cl.Config.Client; c.Timeout == 0 || 0 < c.Deadline && c.Deadline < c.Timeout {
 		return c.Deadline, "client.deadline"
 	}
 	return p.cl.Config.Client.Timeout, "client.timeout"

@@ -152,3 +152,11 @@ func TestListGrowsOnlyIfItsConsumersFallBehind(t *testing.T) {
 		}
 	}
 }
+
+func TestShorterOfTimeoutAndDeadlineIsNamed(t *testing.T) {
+	s := variant(t, "storm-after-stall", "\ntimeout = \"1s\"", "\ntimeout = \"5s\"\ndeadline = \"100ms\"",
+		`"20s"`, `"6s"`)
+	if got := s.Cause().Settings; len(got) == 0 || got[0].Path != "client.deadline" {
+		t.Errorf("%q names the settings %v, want client.deadline first", s.Cause().Message, got)
+	}
+}

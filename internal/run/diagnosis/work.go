@@ -406,9 +406,10 @@ func detectRetryStorm(t *thread) {
 	if !f.independent {
 		t.claimed = claimed // A symptom must not keep the fallback rules from naming the load behind it.
 	}
+	limit, _ := t.replyLimit()
 	f.setting(true, "client.retries",
 		"clients retry up to %s (client.retries), with a timeout of %s and a backoff of %s",
-		count("retries", c.Retries, "time"), cmp.Or(c.Timeout, c.Deadline), c.RetryBackoff).
+		count("retries", c.Retries, "time"), limit, c.RetryBackoff).
 		also(true, "client.retry_backoff")
 	describeStorm(t, f)
 	if f.independent && f.Trigger != "" && !t.episodic {
