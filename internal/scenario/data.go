@@ -134,7 +134,8 @@ func (s *Settings) callsOf(w *Workload) (all []callRate) {
 type keyTraffic struct {
 	reads, creates, deletes float64
 	overwrites, expires     float64 // writes that remove the TTL, and commands that set one on an existing key
-	adds, removes           bool    // elements
+	adds, elements          float64 // commands that add elements, and the elements that they add
+	removes                 bool    // elements
 	setsTTL                 bool
 	timed, keySeconds       float64 // commands that set a TTL, and the sum of their TTLs
 	bytes                   float64 // sum of the sizes of the keys that creates counts
@@ -164,11 +165,18 @@ func (t *keyTraffic) add(w *Workload, c callRate, size float64) {
 	if c.ReturnsValues() {
 		t.reads += c.rate
 	}
-	if limit := c.Count(w.CountOf(c.Command)); c.Complexity() == wire.Trimming && limit != wire.All {
-		t.maxLength = max(t.maxLength, int(limit))
+	count := c.Count(w.CountOf(c.Command))
+	if c.Complexity() == wire.Trimming {
+		if count != wire.All {
+			t.maxLength = max(t.maxLength, int(count))
+		}
+		count = 1 // XADD adds one entry.
+	}
+	if c.Adds() {
+		t.adds += c.rate
+		t.elements += float64(c.rate * float64(count))
 	}
 	t.setsTTL = t.setsTTL || setsTTL
-	t.adds = t.adds || c.Adds()
 	t.removes = t.removes || c.Shrinks() || c.Deletes() || w.Consumers > 0 && w.Type != "stream"
 }
 
@@ -217,7 +225,7 @@ func (s *Settings) KeySet(group []*Workload) cluster.KeySet {
 		set.HasWeightedTags = set.HasWeightedTags || len(w.TagWeights) > 0
 	}
 	if first.Resizes() {
-		set.MaxBytes = s.maxCollectionBytes(group)
+		set.MaxBytes, set.AddedBytes = s.maxCollectionBytes(group), s.addedBytes(group)
 	}
 	isCached := s.Origin.Enabled() && first.Kind != workloads.KindCounter
 	switch {
@@ -254,6 +262,25 @@ func (s *Settings) maxCollectionBytes(group []*Workload) float64 {
 	}
 	writer.Elements = max(1, int(length))
 	return s.bytesPerKey(&writer) * length / float64(writer.Elements)
+}
+
+// addedBytes returns [cluster.KeySet.AddedBytes] for the collections of group.
+func (s *Settings) addedBytes(group []*Workload) float64 {
+	const many = 1000 // elements, among which the overhead of the key is negligible
+	var commands, bytes float64
+	for _, w := range group {
+		t, long := s.trafficOf(w), *w
+		if t.removes || t.adds > 0 && w.IsClosedLoop() {
+			return 0
+		}
+		long.Elements = many
+		commands += t.adds
+		bytes += t.elements * s.bytesPerKey(&long) / many
+	}
+	if commands == 0 {
+		return 0
+	}
+	return bytes / commands
 }
 
 // effectOfTTLs returns the factor by which the strategy's TTLs change the keys that the writes of group keep alive.
@@ -343,7 +370,7 @@ func (s *Settings) sharedKeyspace(group []*Workload) result.Keyspace {
 	k.TTLs = ttls
 	k.Pattern, k.Workload = cmp.Or(first.KeyPattern, cmp.Or(first.KeyList...), first.File), first.Name
 	k.Reads, k.Writes, k.Persistent, k.MaxLength = t.reads, t.creates, persistent, t.maxLength
-	k.Grows = t.adds && !t.removes && t.maxLength == 0
+	k.Grows = t.adds > 0 && !t.removes && t.maxLength == 0
 	if persistent == 0 && k.Keys == written && written > 0.9*t.creates*ttl {
 		k.NewKeys = t.creates
 	}

@@ -159,8 +159,18 @@ func (r *Run) collectionsGrow() bool {
 		drop := float64(max(0, n[i-1]-n[i]))
 		variance += float64(drop * drop)
 	}
-	return finalLengthIfGrowing(r.cl, n, r.clients.all.Ops[wire.WriteOp]) > 0 &&
+	return finalLengthIfGrowing(r.cl, n, r.collectionWrites()) > 0 &&
 		exceedsChance(float64(n[len(n)-1]-slices.Min(n)), variance)
+}
+
+// collectionWrites returns the number of writes by the workloads whose collections change size.
+func (r *Run) collectionWrites() (n uint64) {
+	for i, w := range r.clients.workloads {
+		if w.Keys().Len() > 0 && r.cl.Config.Keys.Resizes(w.First) {
+			n += r.clients.groups[i].Ops[wire.WriteOp]
+		}
+	}
+	return n
 }
 
 // exceedsChance reports whether growth is more than three standard deviations of a random walk. Its variance is the
@@ -197,7 +207,7 @@ func (r *Run) GrowingCollection() (key wire.Key, elements uint32, grows bool) {
 	// Each write is a step. Many keys that each get their first few elements pass that test together, so the longest
 	// must also pass it alone.
 	return key, elements, !capped && exceedsChance(float64(elements), float64(elements)) &&
-		exceedsChance(float64(n[len(n)-1]-slices.Min(n)), float64(r.clients.all.Ops[wire.WriteOp]))
+		exceedsChance(float64(n[len(n)-1]-slices.Min(n)), float64(r.collectionWrites()))
 }
 
 // has reports whether key is one of the keys of w.

@@ -116,6 +116,25 @@ func TestMemoryThatFillsLater(t *testing.T) {
 	}
 }
 
+// Each list gains 20 kB per second, and so fills the memory in about 1,000 s.
+func TestCollectionThatGrowsSlowly(t *testing.T) {
+	t.Parallel()
+	const list = `[a]; keys = "log"; type = "list"; arrivals = "constant"; `
+	const bystander = `; [workload.b]; kind = "keys"; keys = "k"; rate = "5k/s"; mix = { set = 1 }`
+	for name, workloads := range map[string]string{
+		"few writes": list + `rate = "1/s"; mix = { rpush = 1 }; counts = { rpush = 2 }`,
+		"job": `[workload.a]; kind = "burst"; keys = "log"; type = "list"; value_size = "10kB"; command = "rpush"; ` +
+			`size = 20; every = "10s"; from = "1100ms"`,
+		"beside other writes": `[workload.a]; kind = "keys"; keys = "log"; type = "list"; value_size = "1kB"; ` +
+			`arrivals = "constant"; rate = "20/s"; mix = { rpush = 0.999, lpop = 0.001 }` + bystander,
+	} {
+		s := lastStrategy(t, `slo = ["memory.time_to_full > 24h"]; node.maxmemory = "20MB"; `+workloads)
+		if got := float64(s.SLO.Thresholds[0].Value) / 1e6; !(math.Abs(got/1000-1) < 0.15) {
+			t.Errorf("%s: memory is full after %.0f s, want about 1,000 s", name, got)
+		}
+	}
+}
+
 func TestLocalCacheReportsItsFinalSize(t *testing.T) {
 	t.Parallel()
 	for cache, want := range map[string]float64{
