@@ -1,6 +1,7 @@
 package collect
 
 import (
+	"slices"
 	"time"
 
 	"hotslot/result"
@@ -86,8 +87,21 @@ func (r *Run) timeForEvent(i int) float64 {
 		return r.timeToComplete(due, 0)
 	case g != nil && g.Ended == sim.Never:
 		return r.timeToComplete(g.Started, ratio(float64(g.Moved), float64(g.Slots)))
-	case e.For == 0 && e.Do.Has(fault.Partitions): // Unlike a crash, it may have no effect until the cluster notices.
-		return r.timeToObserve(due.Add(FailureTimeout(r.cl)))
+	case e.For == 0 && e.Do.Has(fault.Crashes|fault.Freezes|fault.Partitions):
+		return r.timeToObserve(r.noticedAt(due))
 	}
 	return r.timeToObserve(due.Add(e.For))
+}
+
+// noticedAt returns by when the loss of a node at the given time has taken effect. If an outage follows, its recovery
+// decides how long the run must be. Otherwise the cluster's timers must expire, which can take twice their length.
+func (r *Run) noticedAt(lost sim.Time) sim.Time {
+	if slices.ContainsFunc(r.outages(), func(o outage) bool { return o.to > lost }) {
+		return lost
+	}
+	timer := FailureTimeout(r.cl)
+	if n := &r.cl.Config.Node; n.MinReplicasToWrite > 0 {
+		timer = max(timer, n.MinReplicasMaxLag)
+	}
+	return lost.Add(2 * timer)
 }

@@ -78,6 +78,20 @@ workload.banner = { kind = "keys", keys = "banner", value_size = "1MB", read_fro
 	}
 }
 
+// The node serves about 1,000 ops/s.
+func TestOverloadAfterALateStep(t *testing.T) {
+	for rate, want := range map[string]bool{"850/s": false, "1040/s": true} {
+		s := runFor(t, "", `
+cluster.primaries = 1
+node.costs = { profile = "round-100k", speed = 0.01 }
+workload.w = { kind = "keys", keys = "k", rate = "500/s", steps = [{ at = "100s", rate = "`+rate+`" }] }
+`).Strategies[0]
+		if s.Overloaded != want {
+			t.Errorf("%s: overloaded = %v, want %v", rate, s.Overloaded, want)
+		}
+	}
+}
+
 func TestRunThatEndsInABurstIsNotOverloaded(t *testing.T) {
 	for _, duration := range []string{"3050ms", "3100ms", "3500ms"} {
 		s := runFor(t, duration, `
@@ -144,12 +158,31 @@ event.e = { at = "2s", do = "kill", node = "primary 0"`+lasts+" }").Strategies[0
 	}
 }
 
-func TestLossOfAReplicaNeedsNoLongRun(t *testing.T) {
-	s := runFor(t, "2s", `cluster.replicas = 1
-workload.w = { kind = "keys", keys = "k:%d", count = 100, rate = "100/s" }
-event.e = { at = "2s", do = "kill", node = "replica 0.0" }`).Strategies[0]
-	if !s.SLO.IsMet() {
-		t.Errorf("got %+v, want a pass", s.SLO)
+// Each fault does no harm until a timer expires. The short run ends before that.
+func TestRunWaitsForTheClusterToNoticeAFault(t *testing.T) {
+	const head = `
+cluster    = { primaries = 3, replicas = 1, node_timeout = "3s" }
+workload.w = { kind = "keys", keys = "k:%d", count = 100, rate = "100/s", mix = { set = 1 } }
+`
+	const crash = `event.e = { at = "1s", do = "crash-host", node = "replica 0.0" }` + "\n"
+	for name, test := range map[string]struct {
+		short, rest string
+		want        result.Verdict
+	}{
+		"idle replica":     {"2s", crash, result.Pass},
+		"too few replicas": {"8s", crash + `node.min_replicas_to_write = 1`, result.Fail},
+		"later event":      {"2s", crash + `event.f = { after = "fail", do = "kill", node = "primary 0" }`, result.Fail},
+		"split brain":      {"3200ms", `event.e = { at = "1s", do = "partition", node = "primary 0" }`, result.Fail},
+	} {
+		short := runFor(t, test.short, head+test.rest)
+		if slo := short.Strategies[0].SLO; slo.Verdict != result.Inconclusive {
+			t.Errorf("%s: the short run's verdict is %v, want inconclusive", name, slo.Verdict)
+			continue
+		}
+		long := runFor(t, short.NeededDuration().String(), head+test.rest)
+		if got := long.Strategies[0].SLO.Verdict; got != test.want {
+			t.Errorf("%s: got %v after %v, want %v", name, got, short.NeededDuration(), test.want)
+		}
 	}
 }
 
