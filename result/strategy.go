@@ -43,11 +43,18 @@ func (s *Strategy) Utilization() float64 {
 	return utilization
 }
 
+// The levels from which a resource counts as saturated.
+const (
+	// HighUtilization leaves no headroom. The response time of an M/M/1 queue is then ten times its service time.
+	HighUtilization = 0.9
+	// FullUtilization leaves no capacity, within the error of a short run.
+	FullUtilization = 0.98
+)
+
 // LacksHeadroom reports whether some resource is over 90% busy, on average or at the peak, so that a little
 // more load would saturate it. It returns false for a closed loop, which saturates something by design.
 func (s *Strategy) LacksHeadroom() bool {
-	const almostFull = 0.9
-	return !s.IsClosedLoop() && s.Utilization() > almostFull
+	return !s.IsClosedLoop() && s.Utilization() > HighUtilization
 }
 
 // IsClosedLoop reports whether a significant part of the load is closed loop, so that a

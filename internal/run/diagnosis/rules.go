@@ -88,9 +88,8 @@ func Indicator(name result.Rule) (id metric.ID, ok bool) {
 
 // Thresholds that several rules share.
 const (
-	// saturated is the utilization at which an M/M/1 queue's response time is ten times its service
-	// time, and loaded the one at which it is twice that time.
-	saturated, loaded = 0.9, 0.5
+	saturated = result.HighUtilization
+	loaded    = 0.5 // the utilization at which an M/M/1 queue's response time is twice its service time
 
 	dominant    = 0.5     // the share outweighs all others together
 	significant = 1.0 / 3 // removing this share gives a saturated resource enough headroom
