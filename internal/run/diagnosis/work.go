@@ -565,6 +565,7 @@ func detectSlowMigration(p *pass) {
 	f := p.report(result.Info, refs(eventRef(m.Event)), "event %s takes %s to move %s with %s", m.Event,
 		duration("duration", micros(p.durationOf(m))), count("slots", m.Moved, "slot"), size("bytes", float64(m.Bytes)))
 	f.SLOs = p.missedOn(p.rule.Metrics...)
+	f.add(m.Ended == sim.Never, ", and has not finished")
 	for _, e := range p.cl.Config.Events {
 		f.add(e.Name == m.Event && !e.Tool.Atomic, ": it makes %s, for %s and up to %s at a time",
 			count("round_trips", trips, "round trip"), count("parallel", max(1, e.Pace.Parallel), "slot"),

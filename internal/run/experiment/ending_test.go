@@ -204,6 +204,26 @@ event.b    = { after = "a", do = "restart", node = "primary 0" }`).Strategies[0]
 	}
 }
 
+// The migration takes several seconds.
+func TestUnfinishedMigrationIsALowerBound(t *testing.T) {
+	for _, test := range []struct {
+		duration, at, limit string
+		want                result.Verdict
+	}{
+		{"1s", "1s", "60s", result.Inconclusive},
+		{"1s", "1h", "60s", result.Inconclusive},
+		{"1s", "1s", "100ms", result.Fail},
+		{"", "9s", "60s", result.Pass},
+	} {
+		s := runFor(t, test.duration, fmt.Sprintf(`slo = ["migration.duration < %s"]
+workload.w = { kind = "keys", keys = "k:%%d", count = 100, rate = "100/s" }
+event.e    = { at = %q, do = "move-slots", slots = "0-2999", node = "primary 1" }`, test.limit, test.at)).Strategies[0]
+		if s.SLO.Verdict != test.want {
+			t.Errorf("%+v: got %+v", test, s.SLO)
+		}
+	}
+}
+
 // A new node takes seconds to join, in which the migration does nothing.
 func TestWindowOfAMigrationBeginsWithItsFirstSlot(t *testing.T) {
 	s := runFor(t, "7s", `
