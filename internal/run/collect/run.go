@@ -79,7 +79,7 @@ func New(strategy string, cl *cluster.Cluster, all []Workload, workloadOf []int,
 		keys:       newKeyStats(cl, owners),
 		hot:        newHotspots(cl, nodes, owners, all),
 		timeline:   &timeline{cl},
-		queues:     newQueueStats(cl),
+		queues:     newQueueStats(cl, all, workloadOf),
 	}
 	r.projections = r.project()
 	return r

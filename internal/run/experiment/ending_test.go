@@ -92,6 +92,21 @@ workload.w = { kind = "keys", keys = "k", rate = "500/s", steps = [{ at = "100s"
 	}
 }
 
+// Ten consumers take 100 jobs per second. The backlog grows too slowly for the run to show it.
+func TestConsumersMustKeepUp(t *testing.T) {
+	const queue = `kind = "queue", keys = "q", consumers = 10, processing_time = "100ms", `
+	for workloads, want := range map[string]bool{
+		`a = { ` + queue + `rate = "102/s" }`:                                              true,
+		`a = { ` + queue + `rate = "90/s" }`:                                               false,
+		`a = { ` + queue + `rate = "102/s", steps = [{ at = "2s", rate = "50/s" }] }`:      false,
+		`a = { ` + queue + `rate = "150/s" }` + "\n" + `b = { ` + queue + `rate = "5/s" }`: false,
+	} {
+		if s := runFor(t, "5s", "[workload]\n"+workloads).Strategies[0]; s.Overloaded != want {
+			t.Errorf("%s: overloaded = %v, want %v", workloads, s.Overloaded, want)
+		}
+	}
+}
+
 func TestRunThatEndsInABurstIsNotOverloaded(t *testing.T) {
 	for _, duration := range []string{"3050ms", "3100ms", "3500ms"} {
 		s := runFor(t, duration, `
