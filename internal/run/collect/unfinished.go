@@ -7,6 +7,7 @@ import (
 	"hotslot/result"
 	"hotslot/sim"
 	"hotslot/sim/fault"
+	"hotslot/workloads"
 )
 
 // This file finds what the scenario describes and the run does not reach.
@@ -25,7 +26,7 @@ func (r *Run) unfinished() (all []result.Unfinished) {
 		}
 	}
 	for i, w := range r.clients.workloads {
-		add(result.WorkloadRef, w.Spec.Name, r.timeForWorkload(i))
+		add(result.WorkloadRef, w.Spec.Name, max(r.timeForWorkload(i), r.timeForOperation(i, r.cl.Span.From)))
 	}
 	for i, e := range r.cl.Config.Events {
 		if !e.IsRepeat {
@@ -72,6 +73,20 @@ func (r *Run) timeForWorkload(i int) (until float64) {
 		until = max(until, r.timeToComplete(bursts.Progress()))
 	}
 	return until
+}
+
+// timeForOperation is for the first operation that workload i starts at its rate from the given time on, if any.
+func (r *Run) timeForOperation(i int, from sim.Time) float64 {
+	if r.clients.groups[i].started(from, r.cl.Span.To) > 0 {
+		return 0
+	}
+	arrivals := workloads.NewArrivals(*r.clients.workloads[i].Spec, r.cl.Config.Seed, i*workloads.MaxLoads)
+	for at := arrivals.Next(); at != sim.Never; at = arrivals.Next() {
+		if at >= from {
+			return r.timeToObserve(at)
+		}
+	}
+	return 0
 }
 
 func (r *Run) timeForEvent(i int) float64 {

@@ -163,6 +163,22 @@ workload.app = { kind = "keys", keys = "{a}%d", count = 100, rate = "100/s" }
 	}
 }
 
+func TestRunWaitsForARareWorkload(t *testing.T) {
+	const text = `slo = ["p99{workload: app} < 100ms"]
+cluster.primaries = 1
+workload.app    = { kind = "keys", keys = "k", rate = "10/s" }
+workload.report = { kind = "keys", keys = "r", rate = "0.02/s", mix = { eval = 1 }, script_time = "4s" }`
+	short := runFor(t, "2s", text)
+	if slo := short.Strategies[0].SLO; slo.Verdict != result.Inconclusive {
+		t.Fatalf("got %+v, want an inconclusive run", slo)
+	}
+	for _, duration := range []string{short.NeededDuration().String(), ""} {
+		if slo := runFor(t, duration, text).Strategies[0].SLO; slo.Verdict != result.Fail {
+			t.Errorf("with the duration %q: got %+v, want a miss", duration, slo)
+		}
+	}
+}
+
 func TestOutageThatNothingCanEndIsAMissAtOnce(t *testing.T) {
 	for lasts, want := range map[string]result.Verdict{"": result.Fail, `, for = "20s"`: result.Inconclusive} {
 		s := runFor(t, "2s", `workload.w = { kind = "keys", keys = "k:%d", count = 100, rate = "100/s" }
