@@ -25,8 +25,9 @@ func (r *Run) unfinished() (all []result.Unfinished) {
 			all = append(all, result.Unfinished{Subject: result.Ref{Kind: kind, Name: name}, UntilS: until})
 		}
 	}
+	from := r.needsTrafficFrom()
 	for i, w := range r.clients.workloads {
-		add(result.WorkloadRef, w.Spec.Name, max(r.timeForWorkload(i), r.timeForOperation(i, r.cl.Span.From)))
+		add(result.WorkloadRef, w.Spec.Name, max(r.timeForWorkload(i), r.timeForOperation(i, from)))
 	}
 	for i, e := range r.cl.Config.Events {
 		if !e.IsRepeat {
@@ -34,6 +35,21 @@ func (r *Run) unfinished() (all []result.Unfinished) {
 		}
 	}
 	return all
+}
+
+// needsTrafficFrom returns the time from which each workload must have an operation. That is the start of the measured
+// interval, or the end of the last outage if the traffic has paused since then.
+func (r *Run) needsTrafficFrom() sim.Time {
+	outages := r.outages()
+	if len(outages) == 0 {
+		return r.cl.Span.From
+	}
+	last := outages[len(outages)-1]
+	end := r.bucketEnd(last.to)
+	if end < r.cl.Span.To && (last.ongoing || r.clients.all.started(end, r.cl.Span.To) == 0) {
+		return end
+	}
+	return r.cl.Span.From
 }
 
 // The following functions return the time that a run needs, in seconds since its start, or 0 if r is long enough.
@@ -82,8 +98,8 @@ func (r *Run) timeForOperation(i int, from sim.Time) float64 {
 	}
 	arrivals := workloads.NewArrivals(*r.clients.workloads[i].Spec, r.cl.Config.Seed, i*workloads.MaxLoads)
 	for at := arrivals.Next(); at != sim.Never; at = arrivals.Next() {
-		if at >= from {
-			return r.timeToObserve(at)
+		if at >= r.cl.Span.To {
+			return r.timeToComplete(at, 0)
 		}
 	}
 	return 0

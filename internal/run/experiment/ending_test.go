@@ -173,8 +173,33 @@ workload.report = { kind = "keys", keys = "r", rate = "0.02/s", mix = { eval = 1
 		t.Fatalf("got %+v, want an inconclusive run", slo)
 	}
 	for _, duration := range []string{short.NeededDuration().String(), ""} {
-		if slo := runFor(t, duration, text).Strategies[0].SLO; slo.Verdict != result.Fail {
-			t.Errorf("with the duration %q: got %+v, want a miss", duration, slo)
+		if s := runFor(t, duration, text).Strategies[0]; s.SLO.Verdict != result.Fail || s.Overloaded {
+			t.Errorf("with the duration %q: got %+v, want a miss without an overload", duration, s.SLO)
+		}
+	}
+}
+
+// The failover takes about 3 s. Clients that do not refresh their slot map never recover.
+func TestPauseShowsNoRecovery(t *testing.T) {
+	const pause, stop = `on_off = { on = "2s", off = "20s" }`, `steps = [{ at = "2s", rate = "0/s" }]`
+	for _, test := range []struct {
+		duration, load, killAt string
+		refreshes              bool
+		want                   result.Verdict
+	}{
+		{"15s", pause, "1s", false, result.Inconclusive},
+		{"", pause, "1s", false, result.Fail},
+		{"", pause, "3s", false, result.Fail},
+		{"", stop, "1s", false, result.Inconclusive},
+		{"", `on_off = { on = "8s", off = "20s" }`, "1s", true, result.Pass},
+	} {
+		s := runFor(t, test.duration, fmt.Sprintf(`slo = ["recovery_time < 10s"]
+cluster    = { primaries = 3, replicas = 1, node_timeout = "2s" }
+client     = { refresh_on_error = %v }
+workload.w = { kind = "keys", keys = "k:%%d", count = 100, rate = "100/s", %s }
+event.kill = { at = %q, do = "kill", node = "primary 0" }`, test.refreshes, test.load, test.killAt)).Strategies[0]
+		if s.SLO.Verdict != test.want {
+			t.Errorf("%+v: got %+v", test, s.SLO)
 		}
 	}
 }
