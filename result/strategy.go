@@ -112,3 +112,15 @@ func (s *Strategy) HasLatency() bool {
 	fails := slices.ContainsFunc(s.Workloads, func(w Workload) bool { return w.Errors.MostlyFails() })
 	return s.Latency.P99.Mean > 0 && !s.Errors.MostlyFails() && !fails
 }
+
+// SeedValues returns the value of a metric in each run of s, or nil if any run lacks it.
+func (s *Strategy) SeedValues(key MetricKey) (values []float64) {
+	for _, run := range s.Runs {
+		v, ok := run.Values[key]
+		if !ok {
+			return nil
+		}
+		values = append(values, v)
+	}
+	return values
+}
