@@ -69,6 +69,30 @@ func (r *Result) Lead() *Strategy {
 	return nil
 }
 
+// A Term is one of the criteria by which strategies are ordered.
+type Term string
+
+// Values of Term, from the most important to the least.
+const (
+	ByImprovement Term = "improvement" // see [Strategy.Improves]
+	ByWork        Term = "work"        // it does all the work, and is no last resort
+	ByVerdict     Term = "verdict"     // it meets the SLO
+	ByMiss        Term = "miss"        // how far it misses the stated objectives, and then the default ones
+	ByCapacity    Term = "capacity"    // takes the place of the previous two in a [Capacity]
+	ByHeadroom    Term = "headroom"    // see [Strategy.LacksHeadroom]
+	ByDataRisk    Term = "data-risk"   // it does not put data at risk
+	ByCost        Term = "cost"
+	ByCondition   Term = "condition" // see [Strategy.HasCatch]
+	ByMargin      Term = "margin"    // to the nearest limit, and then to the next
+	ByName        Term = "name"      // nothing else tells them apart, so it is a tie
+)
+
+// A Decision says why the first strategy in an order precedes the second.
+type Decision struct {
+	RunnerUp string `json:"runner_up"`
+	Term     Term   `json:"term"` // the first in which they differ
+}
+
 // NeededDuration returns the longest [SLO.NeededS] of any strategy, or 0 if no verdict waits for a longer run.
 func (r *Result) NeededDuration() (d time.Duration) {
 	for i := range r.Strategies {

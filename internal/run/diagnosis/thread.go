@@ -163,7 +163,8 @@ func (p *pass) threadsWithPeriods(long time.Duration) (all []*thread, caught flo
 // those that are due to [pauses], and those of a replica that no client is waiting for, as while it loads its data.
 func (p *pass) longPeriods(i int, least time.Duration) []serverstats.BusyPeriod {
 	return slices.DeleteFunc(p.cl.Nodes[i].Usage().BusyPeriods(), func(b serverstats.BusyPeriod) bool {
-		return !p.canDelay(b, least) || p.isPause(i, b) || b.Commands == 0 && !p.writesWait() && !p.isPrimaryAt(i, b.From)
+		return !p.canDelay(b, least) || p.isPause(i, b) ||
+			b.Commands == 0 && !p.writesWait() && !p.isPrimaryAt(i, b.From)
 	})
 }
 
