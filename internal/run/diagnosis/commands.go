@@ -199,6 +199,9 @@ func detectBursts(t *thread) {
 		// A rate that rises for good is load, not a burst.
 		subsides := t.episodic && !(len(t.periods) == 1 && t.period().Ongoing)
 		weight := t.weigh(match)
+		if connects := t.weigh(isConnecting); t.episodic && weight >= dominant*(1-connects) && t.rises(match) {
+			weight = min(1, weight+connects) // a burst makes the pools grow
+		}
 		if !t.isBursty(g.first) || !subsides && !periodic || !t.standsOut(weight) {
 			continue
 		}
@@ -280,6 +283,12 @@ func detectLongPipelines(t *thread) {
 
 func isConnecting(w *work) bool {
 	return w.Category == serverstats.Accepts || w.Category == serverstats.Handshakes
+}
+
+// rises reports whether the work that matches is at least twice as frequent in the busy periods as at
+// other times.
+func (t *thread) rises(match func(*work) bool) bool {
+	return total(t.inside, match, workCount)/t.timeIn() >= 2*total(t.outside, match, workCount)/(t.length-t.timeIn())
 }
 
 func detectSplitBatches(p *pass) {

@@ -12,6 +12,7 @@ import (
 	"hotslot/result"
 	"hotslot/sim"
 	"hotslot/sim/checker"
+	"hotslot/sim/wire"
 )
 
 // A delay describes the operations that are too slow: those that time out, pile up, violate a latency
@@ -36,8 +37,8 @@ type delay struct {
 	// parts holds the share of the latency that is spent at each stage. The remainder, blind, cannot
 	// be located. Operations that time out leave no record of where they waited. A wait for a
 	// pooled connection only passes on the delay of the operations that hold the connections, and a
-	// retry that of the attempt before it. The blind share goes to the resources that were saturated
-	// for long enough; see [delay.share].
+	// retry that of the attempt before it, and in an overload, so does a redirect. The blind share goes
+	// to the resources that were saturated for long enough; see [delay.share].
 	parts result.Breakdown
 	blind float64
 
@@ -84,7 +85,10 @@ func (p *pass) measureDelay(slos []result.Condition) delay {
 	case s.Latency.P999 >= tail:
 		d.severity, quantile = result.Minor, 0.999
 	}
-	started := p.Exposed(p.scope, nil, nil)
+	started := p.started()
+	if p.Window != nil {
+		started = p.Exposed(p.scope, nil, nil)
+	}
 	d.decisive = float64((1 - quantile) * started)
 	worst := 0.0
 	for _, c := range p.missed {
@@ -183,12 +187,17 @@ func (p *pass) locate(d *delay, timeouts bool) {
 		total += *part
 	}
 	d.latency = time.Duration(total * 1e3)
-	c := &p.cl.Config.Client
-	limits := slices.DeleteFunc([]time.Duration{c.Timeout, c.Deadline, c.Pool.WaitTimeout}, isZero)
-	if timeouts && len(limits) > 0 {
+	if d.severity == result.Failing || timeouts {
 		// The slowest operations that succeed stand for those that fail only if they are nearly as slow.
-		limit := slices.Min(limits)
-		d.blind = 0.5
+		c := &p.cl.Config.Client
+		limit := p.measured() / 200
+		limits := slices.DeleteFunc([]time.Duration{c.Timeout, c.Deadline, c.Pool.WaitTimeout}, isZero)
+		if p.rejectsCommands() {
+			limits = append(limits, 0)
+		}
+		if timeouts && len(limits) > 0 {
+			limit, d.blind = slices.Min(limits), 0.5
+		}
 		if d.latency < limit/4 {
 			d.blind = 1
 		}
@@ -206,23 +215,44 @@ func (p *pass) locate(d *delay, timeouts bool) {
 	mostlyRetries := p.s.Client.Retries > r.Moved+r.Ask+r.TryAgain // Both count toward b.Redirect.
 	// A redirect that costs no more than another trip to a node has not waited for anything.
 	d.plainRedirects = r.Moved >= d.operations && b.Redirect <= 2*(b.Network+b.Queue+b.Execution)
-	if mostlyRetries || failedOver && !d.plainRedirects {
+	if mostlyRetries || failedOver && !d.plainRedirects || p.s.Overloaded {
 		d.blind, b.Redirect = d.blind+b.Redirect, 0
 	}
 }
 
+// rejectsCommands reports whether operations fail at once because no pooled connection is free.
+func (p *pass) rejectsCommands() bool {
+	return !p.cl.Config.Client.Pool.Blocking && p.FailedWith(wire.PoolExhausted) > 0
+}
+
 func isZero(d time.Duration) bool { return d == 0 }
 
-// coincides reports whether [from, to], or the backlog that it leaves, reaches into the window.
+// coincides reports whether latency peaks during [from, to], or while the operations that began then
+// complete.
 func (p *pass) coincides(from, to sim.Time) bool {
-	return p.Window.Overlaps(from, min(to, p.cl.Span.To).Add(2*p.delay.latency))
+	series, width := p.s.Series.P99, p.cl.Span.Bucket
+	end := min(to, p.cl.Span.To).Add(2 * p.delay.latency)
+	first, last := int(from.Sub(0)/width), int(end.Sub(0)/width)+1
+	if first >= len(series) || !p.Window.Overlaps(from, end) {
+		return false
+	}
+	last = min(last, len(series)-1)
+	peak := slices.Max(series[first : last+1])
+	failed := slices.Max(p.s.Series.Errors[first:last+1]) > 0
+	rest := slices.Sorted(slices.Values(slices.Concat(series[:first], series[last+1:])))
+	const noticeable = 1.5
+	// If the rest of the run is just as slow, something else is to blame.
+	standsOut := len(rest) == 0 || peak >= noticeable*rest[len(rest)/2]
+	return failed || peak >= micros(p.delay.long()) && standsOut
 }
 
 // measured returns the length of the measurement window.
 func (p *pass) measured() time.Duration { return p.cl.Span.To.Sub(p.cl.Span.From) }
 
 // started returns the number of operations that started in the measurement window.
-func (p *pass) started() float64 { return float64(p.Counters("").Started) }
+func (p *pass) started() float64 {
+	return float64(max(p.s.Offered, p.s.Throughput.Mean/max(1-p.s.Errors.Rate, maxErrorRate)) * p.measured().Seconds())
+}
 
 // Rules that describe a delay without a cause.
 var (

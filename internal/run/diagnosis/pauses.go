@@ -20,7 +20,7 @@ var _ = define(Rule{
 }, detectMachinePauses)
 
 // pauses describes the part that pauses of the machines have in the delay. They can be too rare for the
-// samples of a [thread], so they are measured from the busy periods that they start.
+// samples of a [thread], so they are measured from the busy periods that they start, unless the node is saturated.
 type pauses struct {
 	part  float64 // fraction of the slow operations' wait for a main thread
 	share float64 // share of the whole delay
@@ -65,9 +65,15 @@ func (p *pass) waitInPauses(i int, least float64) (sum float64) {
 		delayed := max(min(1, commands), commands*(1-least/first))
 		return float64(delayed * (first + least) / 2)
 	}
-	for _, b := range p.usage(i).BusyPeriods() {
-		if p.isPause(i, b) && p.Window.Overlaps(b.From, b.To) {
-			sum += waitAfter(b.LongestPause, max(float64(b.Commands), n.Commands*b.Length().Seconds()))
+	if n.Utilization < saturated {
+		for _, b := range p.cl.Nodes[i].Usage().BusyPeriods() {
+			if p.isPause(i, b) && p.Window.Overlaps(b.From, b.To) {
+				sum += waitAfter(b.LongestPause, max(float64(b.Commands), n.Commands*b.Length().Seconds()))
+			}
+		}
+	} else { // The load is why a backlog lasts, so only the commands that arrive during a pause count.
+		for _, w := range matching(p.Work(i), isMachinePause) {
+			sum += float64(w.Count * waitAfter(w.Took, n.Commands*w.Took.Seconds()))
 		}
 	}
 	rate := p.started() / p.measured().Seconds()
@@ -83,6 +89,17 @@ func isMachinePause(w *work) bool { return w.Category == serverstats.MachinePaus
 
 func detectMachinePauses(p *pass) {
 	node, share := p.pauses.node, p.pauses.share
+	// On a node that is always busy, pauses take away capacity instead of starting busy periods.
+	for _, t := range p.threads {
+		weight := t.part(isMachinePause)
+		if t.share > 0 && t.isLoaded() && weight >= significant {
+			if share < slight {
+				node = t.node
+			}
+			t.claimed += weight
+			share += float64(t.share * weight)
+		}
+	}
 	account := p.cl.Nodes[node].Usage().Accounts()[serverstats.MachinePauses]
 	if share < slight || account == nil {
 		return

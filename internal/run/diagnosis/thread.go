@@ -246,7 +246,8 @@ func (t *thread) load() {
 		}
 		// Background work can also be the only work of a quiet node, and then only its long pieces do.
 		blocks := func(w *work) bool { return !w.IsCommand && w.Took >= t.delay.long() }
-		t.episodic = t.setsApart(t.isUnusual) || t.setsApart(blocks) || slices.ContainsFunc(kinds, kindSetsApart)
+		t.episodic = t.setsApart(t.isUnusual) || t.setsApart(blocks) || slices.ContainsFunc(kinds, kindSetsApart) ||
+			t.weigh(t.isBursty) >= significant && t.rises(t.isBursty)
 		// Otherwise the periods are chance, unless one of them is too long for that.
 		rest := total(t.outside, anyWork, workTime) / (whole - t.timeIn())
 		if t.episodic || rest < 1-significant && t.longestPeriod().Length().Seconds() >= slight*whole {

@@ -124,7 +124,9 @@ func onWork(c serverstats.Category, describe func(*thread, *finding), actions ..
 		// Work that grows with the writes is only overhead, unless it dominates.
 		overhead := !t.episodic && (c == serverstats.Replication || c == serverstats.AppendOnlyFile) &&
 			weight < dominant
-		if !t.standsOut(weight) || overhead || !t.episodic && !t.isLoaded() {
+		// Pools grow whenever a node is slow, so a few new connections are an effect, not a storm.
+		effect := c == serverstats.Accepts && t.part(match) < significant
+		if !t.standsOut(weight) || overhead || effect || !t.episodic && !t.isLoaded() {
 			return
 		}
 		var subjects []result.Ref
