@@ -118,7 +118,7 @@ func (r *Run) timeForEvent(i int) float64 {
 		return r.timeToComplete(due, 0)
 	case g != nil && g.Ended == sim.Never:
 		return r.timeToComplete(g.Started, ratio(float64(g.Moved), float64(g.Slots)))
-	case e.For == 0 && e.Do.Has(fault.Crashes|fault.Freezes|fault.Partitions):
+	case e.For == 0 && (e.Do.Has(fault.Partitions) || e.Do.Has(fault.Crashes|fault.Freezes) && r.reactsToTimers()):
 		return r.timeToObserve(r.noticedAt(due))
 	}
 	return r.timeToObserve(due.Add(e.For))
@@ -135,4 +135,10 @@ func (r *Run) noticedAt(lost sim.Time) sim.Time {
 		timer = max(timer, n.MinReplicasMaxLag)
 	}
 	return lost.Add(2 * timer)
+}
+
+// reactsToTimers reports whether the loss of a node that serves nothing can still do harm once the cluster notices it.
+func (r *Run) reactsToTimers() bool {
+	followsAnother := func(e fault.Event) bool { return e.When.After != "" }
+	return r.cl.Config.Node.MinReplicasToWrite > 0 || slices.ContainsFunc(r.cl.Config.Events, followsAnother)
 }

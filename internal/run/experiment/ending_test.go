@@ -214,6 +214,15 @@ event.e = { at = "2s", do = "kill", node = "primary 0"`+lasts+" }").Strategies[0
 	}
 }
 
+func TestLossOfAReplicaNeedsNoLongRun(t *testing.T) {
+	s := runFor(t, "2s", `cluster.replicas = 1
+workload.w = { kind = "keys", keys = "k:%d", count = 100, rate = "100/s" }
+event.e = { at = "2s", do = "kill", node = "replica 0.0" }`).Strategies[0]
+	if !s.SLO.IsMet() {
+		t.Errorf("got %+v, want a pass", s.SLO)
+	}
+}
+
 // Each fault does no harm until a timer expires. The short run ends before that.
 func TestRunWaitsForTheClusterToNoticeAFault(t *testing.T) {
 	const head = `
@@ -225,9 +234,8 @@ workload.w = { kind = "keys", keys = "k:%d", count = 100, rate = "100/s", mix = 
 		short, rest string
 		want        result.Verdict
 	}{
-		"idle replica":     {"2s", crash, result.Pass},
 		"too few replicas": {"8s", crash + `node.min_replicas_to_write = 1`, result.Fail},
-		"later event":      {"2s", crash + `event.f = { after = "fail", do = "kill", node = "primary 0" }`, result.Fail},
+		"later event":      {"2s", crash + `event.f = {after = "fail", do = "kill", node = "primary 0"}`, result.Fail},
 		"split brain":      {"3200ms", `event.e = { at = "1s", do = "partition", node = "primary 0" }`, result.Fail},
 	} {
 		short := runFor(t, test.short, head+test.rest)
