@@ -89,8 +89,10 @@ func (a *advisor) relief(s *result.Strategy) float64 {
 	if worst != nil {
 		change, limit = ranking.Objective(worst, was, s), float64(worst.Limit)
 	}
+	// One run can lose a thousand times as many writes as the next, so fewer of them prove nothing.
+	losesWrites := worst != nil && worst.Caps(metric.LostWrites) && s.Cost.LostWrites > limit
 	switch hasNoDistance := before.Never || before.AtLeast; {
-	case change != result.IsBetter:
+	case change != result.IsBetter, losesWrites:
 		return 0
 	case hasNoDistance && isMissed(s, worst.Quantity):
 		return 0.5
