@@ -38,6 +38,7 @@ var shortfalls = map[result.Term]string{
 	result.ByWork:      "leaves work undone or is a last resort",
 	result.ByVerdict:   "does not meet the SLO",
 	result.ByMiss:      "misses the SLO by more",
+	result.ByRelief:    "leaves a part of the problem",
 	result.ByCapacity:  "handles less load",
 	result.ByHeadroom:  "has almost no headroom",
 	result.ByDataRisk:  "can lose or duplicate data",

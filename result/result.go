@@ -41,10 +41,9 @@ const Schema = "hotslot.result/5"
 type Result struct {
 	Schema         string      `json:"schema"`
 	Scenario       Scenario    `json:"scenario"`
-	Seeds          []uint64    `json:"seeds"`              // seeds that finished under every strategy
-	Order          []string    `json:"order"`              // names of the strategies as every report lists them, baseline first
-	Strategies     []Strategy  `json:"strategies"`         // as the scenario declares them
-	Decision       *Decision   `json:"decision,omitempty"` // why [Result.Lead] leads; nil unless another strategy improves too
+	Seeds          []uint64    `json:"seeds"`      // seeds that finished under every strategy
+	Order          []string    `json:"order"`      // names of the strategies as every report lists them, baseline first
+	Strategies     []Strategy  `json:"strategies"` // as the scenario declares them
 	Indicator      Indicator   `json:"indicator,omitzero"`
 	Assertions     []Threshold `json:"assertions"` // checks of the model, which are not part of the SLO
 	Simulated      Simulated   `json:"simulated"`
@@ -62,6 +61,9 @@ type Result struct {
 
 	// in a preview, the factor by which rates and queue lengths are scaled down
 	SlowMotion float64 `json:"slow_motion,omitzero"`
+
+	// Decision says why [Result.Lead] leads. It is nil unless another strategy improves on the baseline too.
+	Decision *Decision `json:"decision,omitempty"`
 }
 
 // AutoSeeds explains the number of seeds when it was chosen automatically. Seeds are added

@@ -78,7 +78,8 @@ const (
 	ByWork        Term = "work"        // it does all the work, and is no last resort
 	ByVerdict     Term = "verdict"     // it meets the SLO
 	ByMiss        Term = "miss"        // how far it misses the stated objectives, and then the default ones
-	ByCapacity    Term = "capacity"    // takes the place of the previous two in a [Capacity]
+	ByRelief      Term = "relief"      // the baseline meets the SLO too, but its indicator falls to 0
+	ByCapacity    Term = "capacity"    // takes the place of the previous three in a [Capacity]
 	ByHeadroom    Term = "headroom"    // see [Strategy.LacksHeadroom]
 	ByDataRisk    Term = "data-risk"   // it does not put data at risk
 	ByCost        Term = "cost"

@@ -16,7 +16,7 @@ type consumerStats struct {
 	backlog  *queue.Backlog
 	recorder *clientstats.Recorder
 	busy     float64 // share of time spent processing jobs
-	// Jobs per second according to the scenario: those that the workload adds in the end, and the most that it can take.
+	// Jobs per second in the scenario: those that the workload adds in the end, and the most that it can take.
 	offered, capacity float64
 }
 

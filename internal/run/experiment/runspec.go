@@ -251,7 +251,9 @@ func (p *runSpec) missingKeys(seed uint64) (keys []wire.Key) {
 // a TTL. Keys that several workloads share start with the longest of their TTLs.
 func (p *runSpec) expireAt(seed uint64) (ends []sim.Time) {
 	for i, w := range p.workloads {
-		hasLonger := func(o collect.Workload) bool { return o.First == w.First && o.Spec.TTL.Mean() > w.Spec.TTL.Mean() }
+		hasLonger := func(o collect.Workload) bool {
+			return o.First == w.First && o.Spec.TTL.Mean() > w.Spec.TTL.Mean()
+		}
 		if !w.HasTTL() || slices.ContainsFunc(p.workloads, hasLonger) {
 			continue
 		}

@@ -41,10 +41,21 @@ func judge(mean compare.Estimator, t threshold.Threshold, values, reference []fl
 		Value:     result.Number(value.Mean),
 		CI95:      [2]result.Number{result.Number(value.Low), result.Number(value.High)},
 		N:         value.N,
-		Values:    values,
+		Values:    comparableValues(values),
 		Never:     value.Mean == never,
 		Limit:     result.Number(limit(t, value.Mean, reference)),
 	}
+}
+
+// comparableValues returns values as [result.Threshold.Values] has them.
+func comparableValues(values []float64) (finite []float64) {
+	for _, v := range values {
+		if v == unknowable || math.IsNaN(v) {
+			return nil
+		}
+		finite = append(finite, min(v, math.MaxFloat32))
+	}
+	return finite
 }
 
 // worstCases returns variants of t in which one side is replaced by its upper bound. It

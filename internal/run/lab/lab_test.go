@@ -250,7 +250,7 @@ func TestScoutDoesNotChooseThePilot(t *testing.T) {
 }
 
 func TestCompareAddsSeedsWhileItIsUnclear(t *testing.T) {
-	s, err := scenario.Parse("f.toml", []byte("seeds = 2"), scenario.Options{})
+	s, err := scenario.Parse("f.toml", []byte("seeds = 2\ncluster.gossip = true"), scenario.Options{})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -78,7 +78,7 @@ func Objective(t *result.Threshold, before, after *result.Strategy) result.Diffe
 	case t.AtLeast && now.Verdict == result.Pass:
 		return result.IsBetter
 	}
-	return Difference(t.Quantity.Metric, t.Op.IsGreater(), seedValues(t), seedValues(now))
+	return Difference(t.Quantity.Metric, t.Op.IsGreater(), t.Values, now.Values)
 }
 
 // failsMore reports whether so many more operations fail that they could explain a gain in t, a limit on latency,
@@ -90,17 +90,6 @@ func failsMore(t *result.Threshold, before, after *result.Strategy) bool {
 	few := min(usuallyFew, (1-t.Quantity.Metric.Info().Quantile)/2)
 	failures := Difference(metric.ErrorsRate, false, []float64{before.Unanswered()}, []float64{after.Errors.Rate})
 	return !isAllowed && after.Errors.Rate > few && failures == result.IsWorse
-}
-
-// seedValues returns the value of t in each seed. Never becomes a finite value that exceeds all others.
-func seedValues(t *result.Threshold) (values []float64) {
-	for _, v := range t.Values {
-		if math.IsInf(v, -1) { // Its window is relative to an event that never happened.
-			return nil
-		}
-		values = append(values, min(v, math.MaxFloat32))
-	}
-	return values
 }
 
 // Difference compares a metric, given its value in each seed of two outcomes. A change within the tolerance is

@@ -98,6 +98,7 @@ func (b *Baseline) key(s *result.Strategy) key {
 		holds(result.ByWork, doesTheWork(s)),
 		holds(result.ByVerdict, s.SLO.IsMet()),
 		{result.ByMiss, miss(s)},
+		holds(result.ByRelief, b.strategy.SLO.IsMet() && s.Indicator == 0 && !b.Indicator.HigherIsBetter),
 		holds(result.ByHeadroom, !s.SLO.IsMet() || !s.LacksHeadroom()),
 	}
 	return slices.Concat(outcome, b.Price(s).key(), key{{result.ByMargin, b.margin(s)}})

@@ -208,6 +208,18 @@ func TestOrderWithoutAMiss(t *testing.T) {
 	checkOrder(t, healthy("baseline", hot), healthy("more machines", costs(6, 0)), healthy("useless", hot))
 }
 
+// If the SLO allows the baseline's errors, ending them still counts for more than a caveat.
+func TestOrderByRelief(t *testing.T) {
+	fails := func(share float64) change {
+		return func(s *result.Strategy) {
+			s.Errors.Rate = share
+			s.Runs = []result.SeedMetrics{{Values: map[result.MetricKey]float64{{ID: metric.ErrorsRate}: share}}}
+		}
+	}
+	checkOrder(t, healthy("baseline", fails(0.16)), healthy("no errors", fails(0), caveat(result.DataRisk)),
+		healthy("fewer errors", fails(0.07)))
+}
+
 // A closed loop is judged by its throughput, of which more is better.
 func TestOrderByThroughput(t *testing.T) {
 	serves := func(rate float64) change {

@@ -12,7 +12,7 @@ const today = `duration = "30s"
 cluster.replicas = 1
 node.save = "60 1"
 workload.reads = { kind = "batch", keys = "k:%d", count = 99, command = "mget", size = 2, rate = "100/s" }
-workload.sessions = { kind = "keys", purpose = "session-store", keys = "s", rate = "9/s", mix = { get = 0.5, set = 0.5 } }
+workload.sessions = { kind = "keys", purpose = "session-store", keys = "s", rate = "9/s" }
 workload.views = { kind = "counter", key = "views", rate = "100/s" }
 workload.job = { kind = "burst", purpose = "cache", keys = "j:%d", count = 99, size = 99, every = "9s", workers = 8 }
 event.crash = { at = "3s", do = "kill", node = "primary 0", for = "2s" }

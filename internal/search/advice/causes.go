@@ -303,8 +303,8 @@ func (a *advisor) findingsGone(e *removal) []int {
 }
 
 // testFinding returns the experiment that suffices and removes the fewest findings besides d, or else the most
-// effective one. A finding is removed by changing a setting that it names, by leaving out its workloads, by an option that is aimed at it, or by
-// lowering the load. It returns nil if none of those was possible.
+// effective one. A finding is removed by changing a setting that it names, by leaving out its workloads, by an
+// option that is aimed at it, or by lowering the load. It returns nil if none of those was possible.
 func (a *advisor) testFinding(d *result.Diagnostic) (*removal, error) {
 	setting, err := a.testSettings(func(t test) bool { return names(d, t.changes[0].path) && t.changes[0].row != nil })
 	if err != nil {

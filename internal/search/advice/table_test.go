@@ -81,8 +81,8 @@ This page lists the mitigations that ` + "`simulate advise`" +
 [The guide](../guides/advice.md) explains how they are chosen and ranked.
 
 A mitigation is tried if the diagnosis finds one of its causes and its preconditions hold. It either *fixes* a cause or
-only *eases* it, by adding capacity or hiding the symptom. The numbers are starting points, which the search raises if they
-fall short. A change has a caveat if it is not always safe. So does one that gives up a
+only *eases* it, by adding capacity or hiding the symptom. The numbers are starting points, which the search raises
+if they fall short. A change has a caveat if it is not always safe. So does one that gives up a
 guarantee, unless the workloads have a [purpose](../guides/advice.md#say-what-each-workload-is-for).
 `
 
