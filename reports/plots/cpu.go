@@ -15,7 +15,7 @@ import (
 const (
 	visibleCPU   = 0.05
 	busyCPU      = 0.5
-	saturatedCPU = result.HighUtilization
+	saturatedCPU = 0.9
 )
 
 // A nodeSet is the nodes of one strategy, primaries first.

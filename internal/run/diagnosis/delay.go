@@ -68,7 +68,7 @@ const tailFactor, minTail = 20, 10_000
 // measureDelay decides which operations are too slow, and finds out where they wait.
 func (p *pass) measureDelay(slos []result.Condition) delay {
 	s := p.s
-	d := delay{scale: 1, scope: p.scope}
+	d := delay{scale: 1}
 	quantile := 0.99
 	usual := s.Latency.P50
 	for _, w := range s.Workloads { // A large burst can make up most of the operations.
@@ -85,11 +85,7 @@ func (p *pass) measureDelay(slos []result.Condition) delay {
 	case s.Latency.P999 >= tail:
 		d.severity, quantile = result.Minor, 0.999
 	}
-	started := p.started()
-	if p.Window != nil {
-		started = p.Exposed(p.scope, nil, nil)
-	}
-	d.decisive = float64((1 - quantile) * started)
+	d.decisive = float64((1 - quantile) * p.started())
 	worst := 0.0
 	for _, c := range p.missed {
 		if !c.Quantity.IsLatency() || p.hasNoLatency(c) {
@@ -103,7 +99,7 @@ func (p *pass) measureDelay(slos []result.Condition) delay {
 			d.workload = c.Quantity.Selector["workload"]
 			d.scope, d.decisive = c.Quantity, p.needed(c.Quantity)
 			quantile = slowestFrom(c.Quantity.Metric)
-			d.limit, d.tolerated = time.Duration(c.Low*1e3), float64(min(dominant, 1-quantile)*started)
+			d.limit, d.tolerated = time.Duration(c.Low*1e3), float64(min(dominant, 1-quantile)*p.started())
 		}
 	}
 	d.latencySLOs = slices.Clone(d.slos)
@@ -113,7 +109,7 @@ func (p *pass) measureDelay(slos []result.Condition) delay {
 		d.severity, d.slos = max(d.severity, result.Minor), append(d.slos, p.missedOn(errorMetrics...)...)
 	}
 	unserved := 0.0
-	if p.FallsBehind() && p.Window.Overlaps(p.cl.Span.To-1, p.cl.Span.To) {
+	if p.FallsBehind() {
 		const least = 0.005 // the smallest backlog that counts as an overload
 		unserved, failing = max(least, fraction(p.Backlog(), p.started())), result.Failing
 		d.slos = append(d.slos, p.missedOn(metric.Overloaded)...)
@@ -135,7 +131,7 @@ func (p *pass) measureDelay(slos []result.Condition) delay {
 	missesNoLatencySLO := worst == 0
 	isAboutTimeouts := timeouts.Failed > 0 && (failing == result.Failing || missesNoLatencySLO && len(d.slos) > 0)
 	if isAboutTimeouts || failing == result.Failing {
-		d.scope, d.decisive = p.scope, dropped
+		d.scope, d.decisive = result.Quantity{}, dropped
 	}
 	p.locate(&d, isAboutTimeouts)
 	return d
@@ -231,9 +227,8 @@ func isZero(d time.Duration) bool { return d == 0 }
 // complete.
 func (p *pass) coincides(from, to sim.Time) bool {
 	series, width := p.s.Series.P99, p.cl.Span.Bucket
-	end := min(to, p.cl.Span.To).Add(2 * p.delay.latency)
-	first, last := int(from.Sub(0)/width), int(end.Sub(0)/width)+1
-	if first >= len(series) || !p.Window.Overlaps(from, end) {
+	first, last := int(from.Sub(0)/width), int((min(to, p.cl.Span.To).Sub(0)+2*p.delay.latency)/width)+1
+	if first >= len(series) {
 		return false
 	}
 	last = min(last, len(series)-1)
@@ -272,7 +267,7 @@ var (
 
 // replyLimit returns the time after which clients give up on a reply, or 0 if they never do, and its setting.
 func (p *pass) replyLimit() (time.Duration, patch.Path) {
-	if c := &p.cl.Config.Client; c.Timeout == 0 || 0 < c.Deadline && c.Deadline < c.Timeout {
+	if c := &p.cl.Config.Client; c.Timeout == 0 {
 		return c.Deadline, "client.deadline"
 	}
 	return p.cl.Config.Client.Timeout, "client.timeout"

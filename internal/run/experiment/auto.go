@@ -8,7 +8,6 @@ import (
 	"slices"
 
 	"hotslot/internal/metric"
-	"hotslot/internal/run/compare"
 	"hotslot/internal/scenario"
 	"hotslot/result"
 )
@@ -45,11 +44,11 @@ func (e *experiment) runSeeds(ctx context.Context) (overrun, err error) {
 
 // estimator returns the estimator that is valid for the way the number of seeds is
 // chosen.
-func (e *experiment) estimator() compare.Estimator {
+func (e *experiment) estimator() estimator {
 	if e.scenario.AutoSeeds {
-		return compare.AnytimeMean
+		return AnytimeMean
 	}
-	return compare.StudentMean
+	return StudentMean
 }
 
 // negligibleDifference is the relative difference from the baseline that is too small to matter.

@@ -90,7 +90,7 @@ func newRunSpec(s scenario.Strategy, wanted []result.Quantity, cache *workloads.
 		return nil, err
 	}
 	firstKey, count := map[*workloads.Keys]wire.Key{}, 0
-	var sets []*workloads.Keys
+	var owners []int // the first workload that uses each set of keys
 	for i := range s.Settings.Workloads {
 		spec := s.Settings.Workloads[i].Spec
 		spec.Distribution = s.Settings.Cluster.KeyDistribution()
@@ -101,17 +101,15 @@ func newRunSpec(s scenario.Strategy, wanted []result.Quantity, cache *workloads.
 		if _, shared := firstKey[w.Keys()]; !shared {
 			firstKey[w.Keys()] = wire.Key(count)
 			count += w.Keys().Len()
-			sets = append(sets, w.Keys())
+			owners = append(owners, i)
 		}
 		p.workloads = append(p.workloads, collect.Workload{Workload: w, Spec: &s.Settings.Workloads[i].Spec,
 			First: firstKey[w.Keys()]})
 	}
-	var owners []int
-	for _, keys := range sets {
-		set, owner := p.keySet(keys, firstKey[keys])
-		p.keySets, owners = append(p.keySets, set), append(owners, owner)
-	}
 	p.buildKeyTables(owners, count)
+	for _, i := range owners {
+		p.keySets = append(p.keySets, p.keySet(p.workloads[i]))
+	}
 	p.keys.Integers, p.keys.Permanent = p.smallIntegers(), p.counterKeys()
 	p.poolSizes, err = usualPoolSizes(&s.Settings, cache)
 	return p, err
@@ -248,13 +246,10 @@ func (p *runSpec) missingKeys(seed uint64) (keys []wire.Key) {
 }
 
 // expireAt returns the initial expiration time of each key, or nil if no workload sets
-// a TTL. Keys that several workloads share start with the longest of their TTLs.
+// a TTL.
 func (p *runSpec) expireAt(seed uint64) (ends []sim.Time) {
 	for i, w := range p.workloads {
-		hasLonger := func(o collect.Workload) bool {
-			return o.First == w.First && o.Spec.TTL.Mean() > w.Spec.TTL.Mean()
-		}
-		if !w.HasTTL() || slices.ContainsFunc(p.workloads, hasLonger) {
+		if !w.HasTTL() {
 			continue
 		}
 		if ends == nil {

@@ -63,9 +63,8 @@ func (e *experiment) judgeSLO(s *result.Strategy, settings *scenario.Settings, p
 	case len(slo.With(result.Inconclusive)) > 0, len(slo.Invented) > 0, len(slo.Unfinished) > 0:
 		slo.Verdict = result.Inconclusive
 	}
-	needed := max(settings.DurationUntil(until), settings.FullDuration())
-	if slo.Verdict == result.Inconclusive && until > 0 && needed > settings.Duration {
-		slo.NeededS = needed.Seconds()
+	if slo.Verdict == result.Inconclusive && until > 0 {
+		slo.NeededS = max(settings.DurationUntil(until), settings.FullDuration()).Seconds()
 	}
 	return slo
 }

@@ -7,11 +7,10 @@ import (
 	"hotslot/internal/metric"
 	"hotslot/internal/scenario"
 	"hotslot/internal/scenario/threshold"
-	"hotslot/result"
 )
 
 // Saturated is the utilization at which a resource has no capacity left.
-const Saturated = result.FullUtilization
+const Saturated = 0.98
 
 // AtMost returns the default threshold that limits a metric to a share.
 func AtMost(id metric.ID, share float64) threshold.Threshold {

@@ -6,7 +6,6 @@ import (
 
 	"hotslot/internal/metric"
 	"hotslot/internal/rule"
-	"hotslot/internal/run/compare"
 	"hotslot/internal/run/diagnosis"
 	"hotslot/result"
 )
@@ -61,23 +60,25 @@ func metricFor(s *result.Strategy) metric.ID {
 }
 
 // Measure returns the value in s of a [result.Indicator]'s metric, or NaN if some run has none.
-func Measure(s *result.Strategy, key result.MetricKey) float64 {
-	return compare.StudentMean(measureSeeds(s, key)).Mean
-}
-
-// measureSeeds is like [Measure] for each seed. If the runs do not have the metric, it returns only the mean.
-func measureSeeds(s *result.Strategy, key result.MetricKey) []float64 {
-	switch key.ID {
+func Measure(s *result.Strategy, key result.MetricKey) (value float64) {
+	switch key.ID { // These are not compared, so the runs do not have them.
 	case metric.BusiestNode:
-		return []float64{highest(s, func(n result.Node) float64 { return n.Utilization })}
+		return highest(s, func(n result.Node) float64 { return n.Utilization })
 	case metric.LongestStall:
-		return []float64{longestStall(s)}
+		return longestStall(s)
 	case metric.LongestBusy:
-		return []float64{highest(s, func(n result.Node) float64 { return n.LongestBusyUs })}
+		return highest(s, func(n result.Node) float64 { return n.LongestBusyUs })
 	case metric.FullResyncs:
-		return []float64{s.FullResyncs}
+		return s.FullResyncs
 	}
-	return s.SeedValues(key)
+	for _, run := range s.Runs {
+		v, ok := run.Values[key]
+		if !ok {
+			return math.NaN()
+		}
+		value += v
+	}
+	return value / float64(len(s.Runs))
 }
 
 func longestStall(s *result.Strategy) float64 {

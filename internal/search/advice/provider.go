@@ -18,14 +18,17 @@ func (p *Proposal) checkProvider() {
 	switch p.permission.Access {
 	case catalog.WithDowntime:
 		caveat := "needs downtime on " + provider + ", where it " + p.permission.Procedure
-		p.Caveats = p.Caveats.With(result.Caveat{Kind: result.LastResort, Text: caveat})
+		p.Caveats = union([]string{caveat}, p.Caveats...)
 	case catalog.Undocumented:
-		p.Caveats = p.Caveats.With(condition("only if " + provider + " allows it on an existing cluster"))
+		p.Caveats = union(p.Caveats, "only if "+provider+" allows it on an existing cluster")
 	}
 }
 
 // isDisallowed reports whether the managed service offers no way to make the change.
 func (p Proposal) isDisallowed() bool { return p.permission.Access == catalog.Never }
+
+// isRuledOut reports whether the managed service or the purpose of a workload forbids p.
+func (p Proposal) isRuledOut() bool { return p.conflict != "" || p.isDisallowed() }
 
 // procedure returns how the managed service makes the change online. It returns "" if naming a parameter says as much.
 func (c *Candidate) procedure(p Proposal) string {
@@ -65,8 +68,7 @@ func (a *advisor) disallowed(suspects []result.Suspect) (all []string) {
 	}
 	cause := cmp.Or(a.original.Result.Cause(), new(result.Diagnostic))
 	for _, p := range a.original.proposals(true) {
-		isUsual := !p.Generic && p.problem.cause.Rule == cause.Rule
-		if p.isDisallowed() && isUsual && a.search.prepare(a.search.combine(nil, p)) {
+		if p.isDisallowed() && p.conflict == "" && !p.Generic && p.problem.cause.Rule == cause.Rule {
 			add(p.mitigation.change, p.Settings)
 		}
 	}

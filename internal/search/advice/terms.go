@@ -6,7 +6,6 @@ import (
 	"time"
 
 	"hotslot/internal/scenario"
-	"hotslot/result"
 	"hotslot/sim/wire"
 	"hotslot/workloads"
 )
@@ -25,8 +24,8 @@ var whenRepeated = []struct {
 }
 
 // repeatedWrite returns a caveat if e makes clients send more writes again whose reply was lost, and one of those
-// writes is not safe to repeat. Otherwise it returns the zero value.
-func (p *problem) repeatedWrite(e edit) result.Caveat {
+// writes is not safe to repeat.
+func (p *problem) repeatedWrite(e edit) string {
 	c := &p.Client
 	retries, _ := e.patch.Get("client.retries").(int)
 	attempts, limitsAttempts := e.patch.Get("client.max_attempts").(int)
@@ -38,15 +37,14 @@ func (p *problem) repeatedWrite(e edit) result.Caveat {
 	readsOnly := c.RetryReadsOnly != e.sets("client.retry_reads_only") // An edit only sets it to flip it.
 	retriesWrites := max(retries, c.Retries) > 0 && !readsOnly
 	if !retriesWrites || !allowsMore && !timesOutSooner {
-		return result.Caveat{}
+		return ""
 	}
 	for i := range p.Workloads {
 		if command, harm := unsafeToRepeat(&p.Workloads[i]); harm != "" {
-			clause := fmt.Sprintf("a retried %s in %s %s", command, p.Workloads[i].Name, harm)
-			return result.Caveat{Kind: result.DataRisk, Text: clause}
+			return fmt.Sprintf("a retried %s in %s %s", command, p.Workloads[i].Name, harm)
 		}
 	}
-	return result.Caveat{}
+	return ""
 }
 
 // unsafeToRepeat returns a write of w that must not run twice, and what happens if it does.

@@ -15,9 +15,7 @@ import (
 	"hotslot/internal/patch"
 	"hotslot/internal/run/experiment"
 	"hotslot/internal/run/lab"
-	"hotslot/internal/run/ranking"
 	"hotslot/internal/scenario"
-	"hotslot/internal/scenario/diff"
 	"hotslot/result"
 )
 
@@ -106,8 +104,7 @@ func searchCapacity(ctx context.Context, s *scenario.Scenario, o Options) (*resu
 			err = lab.UnlessTooLarge(o.addCurve(ctx, searcher, strategy, c))
 		}
 		if c != nil {
-			d := diff.Between(&s.Strategies[s.Baseline()], strategy)
-			c.Name, c.OtherQuestion, c.Caveats = strategy.Name, d.Question, d.Caveats
+			c.Name = strategy.Name
 			c.Runs, c.LimitRuns = result.Prefixed(c.Name, c.Runs), result.Prefixed(c.Name, c.LimitRuns)
 			found[i] = *c
 		}
@@ -123,7 +120,6 @@ func searchCapacity(ctx context.Context, s *scenario.Scenario, o Options) (*resu
 		}
 	}
 	out.Runs, out.Partial = whole.Runs, err != nil
-	ranking.ChooseCapacity(out)
 	return out, err
 }
 
