@@ -30,7 +30,7 @@ func Advice(a *result.Advice, withDetails bool) *doc.Document {
 	var alternatives []*result.Strategy
 	for i, m := range a.Mitigations {
 		// Readers want to know why an option that would have led is not recommended.
-		if withDetails || m.Recommended || i < maxOptions || r.Strategy(m.Name).Refuted {
+		if withDetails || m.Recommended || i < maxOptions || r.Strategy(m.Name).IsRefuted() {
 			rows = append(rows, r.Strategy(m.Name))
 		}
 		if !m.Recommended && i < maxOptions && !r.Strategies[0].SLO.IsMet() {
@@ -46,9 +46,13 @@ func Advice(a *result.Advice, withDetails bool) *doc.Document {
 		d.Add(adviceDetails(a)...)
 		return d
 	}
-	d.Add(doc.Block{Lines: append(noteLines(r, rows[:1]), headroomLines(alternatives)...)})
+	// The reason why an option misses is left to the details, but not that its numbers are incomplete.
+	noted := slices.DeleteFunc(slices.Clone(rows), func(s *result.Strategy) bool {
+		return s != rows[0] && s.SLO.NeededS == 0
+	})
+	d.Add(doc.Block{Lines: append(noteLines(r, noted), headroomLines(alternatives)...)})
 	for _, m := range a.Mitigations {
-		if m.Recommended && m.Settings != "" {
+		if m.Recommended && m.Settings != "" && !isDrastic(a, m) {
 			d.Add(doc.Block{Code: m.Settings, Language: "toml"})
 		}
 	}
@@ -119,6 +123,10 @@ func recommendationLines(a *result.Advice) (lines []doc.Line) {
 			continue
 		}
 		s := r.Strategy(m.Name)
+		if isDrastic(a, m) {
+			return append(lines, line("", fmt.Sprintf("Without that catch, it takes %s (%s).",
+				text.Plural(s.Cost.Machines-base.Cost.Machines, "more machine"), m.Name)))
+		}
 		action := line("TRY", sentence(sideWords[m.Side]+" ("+m.Name+"): "+instruction(m.Changes)))
 		if i > 0 {
 			action.Label = "OR"
@@ -138,8 +146,18 @@ func recommendationLines(a *result.Advice) (lines []doc.Line) {
 		if d := s.Diagnostic(result.Warning, rule.EvictedData); d != nil { // No default limit covers that.
 			lines = append(lines, line("", "Even so, "+describeDiagnostic(s, d)+"."))
 		}
+		if i == 0 {
+			lines = append(lines, decisionLines(r.Decision)...)
+		}
 	}
 	return lines
+}
+
+// isDrastic reports whether m is the alternative to an option that meets the SLO, and more than triples its machines.
+// One sentence is then enough.
+func isDrastic(a *result.Advice, m result.Mitigation) bool {
+	first := a.Result.Lead()
+	return first.SLO.IsMet() && a.Result.Strategy(m.Name).Cost.Machines > 3*first.Cost.Machines
 }
 
 // describeMoves says which slots to move where or, if they form more than limit ranges, how to see them. It returns
@@ -267,10 +285,10 @@ func describeOption(r *result.Result, s *result.Strategy) string {
 // describeCatch returns a sentence with the caveats of an option and one with its declared trade-offs, if it has any.
 func describeCatch(s *result.Strategy) string {
 	var sentences []string
-	if len(s.Caveats) > 0 {
-		sentences = append(sentences, "Caveat: "+strings.Join(s.Caveats, "; ")+".")
+	if catches := s.Caveats.Catches(); catches != nil {
+		sentences = append(sentences, "Caveat: "+strings.Join(catches, "; ")+".")
 	}
-	for _, tradeOff := range s.DeclaredTradeOffs {
+	for _, tradeOff := range s.Caveats.Of(result.SideEffect) {
 		sentences = append(sentences, sentence(tradeOff))
 	}
 	return strings.Join(sentences, " ")
@@ -307,7 +325,7 @@ func optionSummary(a *result.Advice, m result.Mitigation) string {
 		msg += " After a host crash, it recovers in " + text.Seconds(crash.RecoveryS) + "."
 	} else if crash != nil {
 		msg += " After a host crash, it does not recover within " + text.Seconds(crash.RecoveryS) + "."
-		if !s.Refuted {
+		if !s.IsRefuted() {
 			msg += " Neither does " + a.Result.Strategies[0].Name + "."
 		}
 	}

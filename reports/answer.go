@@ -24,7 +24,8 @@ func openingLines(r *result.Result) []doc.Line {
 
 // closingLines returns the result, the SLO and the caveats of the run.
 func closingLines(r *result.Result) []doc.Line {
-	return slices.Concat(resultLines(r, Conclusion(r)), headroomLines(r.Ordered()), sloLines(r), caveats(r))
+	return slices.Concat(resultLines(r, Conclusion(r)), decisionLines(r.Decision), headroomLines(r.Ordered()),
+		sloLines(r), caveats(r))
 }
 
 // subjectOf returns the strategy whose finding leads the report.

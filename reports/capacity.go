@@ -113,6 +113,7 @@ func capacitySections(c *result.Capacity) []doc.Block {
 	} else if answer := loadAnswer(c); answer != "" {
 		s.Add("ANSWER", answer)
 	}
+	s.Lines = append(s.Lines, decisionLines(c.Decision)...)
 	var causes messageGroups
 	for _, strategy := range c.Strategies {
 		if why := strategy.Limit.Explanation; why != "" && strategy.Certainty == result.Confirmed {
@@ -294,31 +295,19 @@ func limitList(c *result.Capacity) string {
 	return describeSLO(stated, defaults)
 }
 
-// loadAnswer names the strategies with the highest maximum load, and explains those that have none. It returns "" if
+// loadAnswer names the winner and its maximum load, and explains the strategies that have none. It returns "" if
 // no search has finished.
 func loadAnswer(c *result.Capacity) string {
-	var msg, winners []string
-	var best *result.StrategyCapacity
-	for i := range c.Strategies {
-		switch s := &c.Strategies[i]; {
-		case s.Certainty != result.Confirmed || s.NoLoadPasses():
-		case best == nil || s.Factor[0] > best.Factor[0]:
-			best, winners = s, []string{s.Name}
-		case s.Factor[0] == best.Factor[0]:
-			winners = append(winners, s.Name)
-		}
-	}
-	if best != nil {
-		verb, bound := "handles", "up to"
-		if len(winners) > 1 {
-			verb = "handle"
-		}
+	var winner string
+	if i := slices.IndexFunc(c.Strategies, func(s result.StrategyCapacity) bool { return s.Name == c.Winner }); i >= 0 {
+		best, bound := &c.Strategies[i], "up to"
 		if best.IsUnlimited() {
 			bound = "at least"
 		}
-		msg = append(msg, fmt.Sprintf("%s %s %s %s, which is %gx the current load.",
-			text.List(winners), verb, bound, text.Rate.Number(float64(best.Rate[0])), best.Factor[0]))
+		winner = withCaveats(fmt.Sprintf("%s handles %s %s, which is %gx the current load",
+			best.Name, bound, text.Rate.Number(float64(best.Rate[0])), best.Factor[0]), best.Caveats.Catches()) + "."
 	}
+	msg := []string{winner}
 	unmet := groupUnmet(c, func(s *result.StrategyCapacity) string { return DescribeObjective(s.Limit.SLO) })
 	for _, reason := range unmet.messages {
 		msg = append(msg, fmt.Sprintf("With %s, no load that was tried meets the SLO%s.",
@@ -329,7 +318,7 @@ func loadAnswer(c *result.Capacity) string {
 			msg = append(msg, describeUndecided(&s))
 		}
 	}
-	return strings.Join(msg, " ")
+	return strings.TrimSpace(strings.Join(msg, " "))
 }
 
 // describeUndecided returns the sentences for a strategy whose runs are inconclusive, and what to do about it.

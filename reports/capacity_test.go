@@ -103,7 +103,7 @@ func TestCapacityAnswer(t *testing.T) {
 		Expr: "p99 < 2ms", Label: "P99 latency", Quantity: result.QuantityOf(metric.P99), Op: result.Less, Low: 2000,
 	}}
 	unknown := result.Number(math.NaN())
-	c := &result.Capacity{Load: 2, Strategies: []result.StrategyCapacity{
+	c := &result.Capacity{Load: 2, Winner: "b", Strategies: []result.StrategyCapacity{
 		{Name: "a", Factor: [2]result.Number{0.65, 0.72}, Rate: [2]result.Number{117e3}, Certainty: result.Confirmed},
 		{
 			Name:      "b",

@@ -146,7 +146,7 @@ func Compare(r *result.Result, g Goal) Comparison {
 // ShownVerdict returns the verdict that gives s its mark and its color. That is the SLO verdict, except that an option
 // that has failed a retest counts as a miss.
 func ShownVerdict(s *result.Strategy) result.Verdict {
-	if s.Refuted {
+	if s.IsRefuted() {
 		return result.Fail
 	}
 	return s.SLO.Verdict
@@ -160,13 +160,15 @@ func VerdictNote(s *result.Strategy, q result.Quantity) string {
 	missesErrors := slices.ContainsFunc(missed, func(t result.Threshold) bool {
 		return t.Quantity.Topic == metric.AboutErrors
 	})
-	doesLess := func(t result.TradeOff) bool { return t.SkipsWork() && !isCondition(t) }
+	doesLess := func(t result.TradeOff) bool { return t.SkipsWork() && !t.IsCondition() }
 	switch {
-	case s.Refuted && s.SLO.Verdict != result.Fail:
+	case s.IsRefuted() && s.SLO.Verdict != result.Fail:
 		return "fails a retest"
+	case s.SLO.IsMet() && len(s.OtherQuestion) > 0:
+		return "meets SLO in another test"
 	case s.SLO.IsMet() && slices.ContainsFunc(s.TradeOffs, doesLess):
 		return "meets SLO with less work"
-	case s.SLO.IsMet() && (len(s.Caveats) > 0 || s.SkipsWork()):
+	case s.SLO.IsMet() && (s.Caveats.Catches() != nil || s.SkipsWork()):
 		return "meets SLO, conditional"
 	case s.SLO.IsMet():
 		return "meets SLO"

@@ -33,8 +33,36 @@ func Conclusion(r *result.Result) string {
 	return gain + "." + describePrice(lead, base)
 }
 
-// noneMeets returns a clause for a result in which no strategy meets the SLO.
+// shortfalls says, for each term of the order, why a strategy comes second.
+var shortfalls = map[result.Term]string{
+	result.ByWork:      "leaves work undone or is a last resort",
+	result.ByVerdict:   "does not meet the SLO",
+	result.ByMiss:      "misses the SLO by more",
+	result.ByRelief:    "leaves a part of the problem",
+	result.ByCapacity:  "handles less load",
+	result.ByHeadroom:  "has almost no headroom",
+	result.ByDataRisk:  "can lose or duplicate data",
+	result.ByCost:      "costs more",
+	result.ByCondition: "has a catch",
+	result.ByMargin:    "leaves a smaller margin",
+}
+
+// decisionLines says why the winner has won, if it had a rival.
+func decisionLines(d *result.Decision) []doc.Line {
+	switch {
+	case d == nil:
+		return nil
+	case d.Term == result.ByName:
+		return []doc.Line{line("", "It ties with "+d.RunnerUp+".")}
+	}
+	return []doc.Line{line("", "Next is "+d.RunnerUp+", which "+shortfalls[d.Term]+".")}
+}
+
+// noneMeets returns a clause for a result whose winner, if it has one, does not meet the SLO.
 func noneMeets(r *result.Result) string {
+	if slices.ContainsFunc(r.Strategies, func(s result.Strategy) bool { return s.SLO.IsMet() && !s.IsRefuted() }) {
+		return "No strategy meets the SLO without giving something up or changing the test"
+	}
 	if slices.ContainsFunc(r.Strategies, func(s result.Strategy) bool { return s.SLO.Verdict != result.Fail }) {
 		return "No strategy clearly meets the SLO"
 	}
@@ -138,12 +166,15 @@ func describePrice(s, base *result.Strategy) string {
 	costs := slowerWorkloads(s, base)
 	var after string // the sentences that follow the price
 	for _, t := range s.TradeOffs {
-		if isCondition(t) {
+		if t.IsCondition() {
 			after += " This works " + formatTradeOff(t) + "."
 		}
 	}
 	after += describeSlowerJobs(s, base)
-	if own := describeTradeOffs(slices.DeleteFunc(slices.Clone(s.TradeOffs), isCondition), s.Caveats); own != "" {
+	if own := describeTradeOffs(
+		slices.DeleteFunc(slices.Clone(s.TradeOffs), result.TradeOff.IsCondition),
+		s.Caveats,
+	); own != "" {
 		costs = slices.Insert(costs, 0, own)
 	}
 	if more := s.Cost.PricePerMonth - base.Cost.PricePerMonth; more >= 1 && base.Cost.PricePerMonth > 0 &&

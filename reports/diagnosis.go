@@ -103,10 +103,10 @@ func isPlainFailover(s *result.Strategy, d *result.Diagnostic) bool {
 
 // isFurtherCause reports whether d is a problem that adds something to the leading cause.
 func isFurtherCause(d, cause *result.Diagnostic) bool {
-	const negligible, saturated = 0.2, 0.9 // share of the leading cause's weight, and utilization
+	const negligible = 0.2 // share of the leading cause's weight
 	isComparable := d.Area == cause.Area && (d.Severity == cause.Severity || cause.Rule == rule.NodeDown)
 	matters := !isComparable || d.Weight >= negligible*cause.Weight ||
-		d.Values[result.Utilization] >= saturated && d.Period == result.Period{}
+		d.Values[result.Utilization] >= result.HighUtilization && d.Period == result.Period{}
 	return d.Severity >= result.Warning && d.CausedBy == "" && d.Area != "" && !repeats(d, cause) && matters
 }
 

@@ -2,6 +2,7 @@ package reports
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 
 	"hotslot/internal/text"
@@ -60,7 +61,10 @@ func describeFault(s *result.Strategy, f *result.Fault, failed string) string {
 
 // recoveryClause says when service recovers, or what its state is at the end of the run.
 func recoveryClause(s *result.Strategy, f *result.Fault) string {
+	isCutShort := slices.Contains(s.SLO.Unfinished, result.Ref{Kind: result.EventRef, Name: f.Trigger.Event})
 	switch {
+	case f.Recovered && f.RecoveryS == 0 && isCutShort:
+		return "the run ends too early to show the effect"
 	case f.Recovered && f.RecoveryS == 0:
 		return "service is not interrupted"
 	case f.Recovered:

@@ -3,7 +3,6 @@ package reports
 import (
 	"cmp"
 	"fmt"
-	"math"
 	"slices"
 	"strings"
 
@@ -13,11 +12,12 @@ import (
 )
 
 // describeTradeOffs lists the trade-offs, followed by the caveats. It returns "" if there are none.
-func describeTradeOffs(tradeOffs []result.TradeOff, caveats []string) string {
+func describeTradeOffs(tradeOffs []result.TradeOff, caveats result.Caveats) string {
+	all := caveats.Catches()
 	if len(tradeOffs) > 0 {
-		caveats = append([]string{ListTradeOffs(tradeOffs)}, caveats...)
+		all = slices.Insert(all, 0, ListTradeOffs(tradeOffs))
 	}
-	return strings.Join(caveats, "; ")
+	return strings.Join(all, "; ")
 }
 
 // tradeOffMetrics has the metric of each trade-off that a column of the strategy table can show as well.
@@ -47,37 +47,8 @@ func tradeOffCell(s, base *result.Strategy, others []column) string {
 		id, ok := tradeOffMetrics[t.Kind]
 		return ok && slices.ContainsFunc(others, func(c column) bool { return c.metric == id })
 	}
-	return describeTradeOffs(slices.DeleteFunc(withLowerLoad(s, base), isStated), s.Caveats)
+	return describeTradeOffs(slices.DeleteFunc(slices.Concat(s.OtherQuestion, s.TradeOffs), isStated), s.Caveats)
 }
-
-// withLowerLoad returns a copy of the trade-offs of s. If s lowers the setting load, that replaces the share of the
-// work that each workload leaves out for this reason.
-func withLowerLoad(s, base *result.Strategy) []result.TradeOff {
-	const tolerance = 0.2 // for the sampling error of a light load
-	all := slices.Clone(s.TradeOffs)
-	factor := loadFactor(valueIn(s, base, "load")) / loadFactor(valueIn(base, s, "load"))
-	if !(factor < 1) {
-		return all
-	}
-	all = slices.DeleteFunc(all, func(t result.TradeOff) bool {
-		return t.Kind == result.LessWork && math.Abs(1-t.Value-factor) <= tolerance*factor
-	})
-	return slices.Insert(all, 0, result.TradeOff{Kind: result.MoreLoad, Value: factor})
-}
-
-// loadFactor returns a value of the setting load as a number.
-func loadFactor(value any) float64 {
-	switch n := value.(type) {
-	case float64:
-		return n
-	case int64:
-		return float64(n)
-	}
-	return 1
-}
-
-// isCondition reports whether t is something that must be true of the application, rather than a cost.
-func isCondition(t result.TradeOff) bool { return t.Kind == result.LessData && t.Needs > 0 }
 
 // ListTradeOffs returns the trade-offs as phrases separated by commas.
 func ListTradeOffs(all []result.TradeOff) string {
@@ -172,7 +143,7 @@ func formatLimitation(c result.TradeOff) string {
 	share := text.Percent(c.Value)
 	switch c.Kind {
 	case result.LessWork, result.LessData:
-		if isCondition(c) {
+		if c.IsCondition() {
 			return "only if callers of " + c.Subject + " need just " + text.Plural(c.Needs, c.Unit)
 		}
 		if c.Value > 0.99 {
@@ -192,8 +163,13 @@ func formatLimitation(c result.TradeOff) string {
 		return "drops " + text.Plural(c.Value, "job") + " of " + c.Subject
 	case result.LostMessages:
 		return share + " of messages lost"
-	case result.MoreLoad:
-		return text.Factor(c.Value) + " the offered load"
+	case result.OtherLoad:
+		if c.Subject == "" {
+			return text.Factor(c.Value) + " the offered load"
+		} else if c.Value == 1 {
+			return "changes the schedule of " + c.Subject
+		}
+		return text.Factor(c.Value) + " the rate of " + c.Subject
 	case result.EventOff:
 		return "turns off the event " + c.Subject
 	case result.EventChanged:

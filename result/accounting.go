@@ -49,7 +49,7 @@ type EventRecord struct {
 	Trigger Trigger `json:"trigger,omitzero" seeds:"some"` // zero if it never began
 }
 
-// An Unfinished is an event, or a workload with steps, a ramp or a job, for which a run ends too early.
+// An Unfinished is an event, or a workload, for which a run ends too early.
 type Unfinished struct {
 	Subject Ref     `json:"subject"`
 	UntilS  float64 `json:"until_s" seeds:"max"` // time since the start of the run that it is likely to need

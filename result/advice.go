@@ -7,7 +7,7 @@ import (
 )
 
 // AdviceSchema identifies the JSON format of an [Advice].
-const AdviceSchema = "hotslot.advice/8"
+const AdviceSchema = "hotslot.advice/9"
 
 // An Advice lists the mitigations that were tried for a strategy's problem.
 type Advice struct {
@@ -38,7 +38,8 @@ type Mitigation struct {
 	Name     string `json:"name"`     // name of its strategy in Advice.Result
 	Settings string `json:"settings"` // the strategy as TOML, ready to paste; empty if the scenario has it
 	Side     Side   `json:"side"`
-	// Recommended is set for the first option if it improves on the original, and for at most one alternative.
+	// Recommended is set for the first option if it improves on the original and, if that has a catch or misses the
+	// SLO, for the best one that does not.
 	Recommended  bool    `json:"recommended,omitzero"`
 	RestsOnGuess bool    `json:"rests_on_guess,omitzero"` // it works in only some cases of an unknown [Input]
 	Retest       *Retest `json:"retest,omitempty"`        // nil unless it was about to be recommended

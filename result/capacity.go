@@ -17,10 +17,13 @@ type Capacity struct {
 	Model      Model              `json:"model"`
 	Limits     []string           `json:"slo"` // the limits, as threshold expressions
 	Strategies []StrategyCapacity `json:"strategies"`
-	Load       float64            `json:"load_factor,omitzero"` // multiple of the scenario's offered load
-	Vary       string             `json:"vary,omitzero"`        // path of the setting that was varied
-	From       int                `json:"from,omitzero"`        // smallest allowed value of Vary
-	To         int                `json:"to,omitzero"`          // largest allowed value of Vary
+	// Winner names the best strategy with a confirmed answer, if there is one, and Decision says why it is the best.
+	Winner   string    `json:"winner,omitzero"`
+	Decision *Decision `json:"decision,omitempty"`
+	Load     float64   `json:"load_factor,omitzero"` // multiple of the scenario's offered load
+	Vary     string    `json:"vary,omitzero"`        // path of the setting that was varied
+	From     int       `json:"from,omitzero"`        // smallest allowed value of Vary
+	To       int       `json:"to,omitzero"`          // largest allowed value of Vary
 	// limit on the busiest node's CPU that reserves headroom; 0 for none
 	MaxCPU     float64 `json:"max_cpu,omitzero"`
 	Operations float64 `json:"max_operations"` // limit on the operations in the runs of all strategies
@@ -64,6 +67,9 @@ type StrategyCapacity struct {
 	// the estimated gain from the node type's enhanced I/O, and the answer's run at the low end of its range; nil if
 	// nothing is estimated or nothing passed
 	EnhancedIO *Assumption `json:"enhanced_io,omitempty"`
+	// as in [Strategy]
+	OtherQuestion []TradeOff `json:"other_question,omitempty"`
+	Caveats       Caveats    `json:"caveats,omitempty"`
 
 	Target
 }

@@ -46,7 +46,7 @@ func TestJSONRoundTrip(t *testing.T) {
 	again.Strategies[0].Latency.P99, want.Strategies[0].Latency.P99 = Mean{}, Mean{}
 	again.Strategies[0].Changes, want.Strategies[0].Changes = nil, nil // integers come back as json.Number
 	again.Strategies[0].Replaced, want.Strategies[0].Replaced = nil, nil
-	if want.Events = nil; !reflect.DeepEqual(again, want) {
+	if !reflect.DeepEqual(again, want) {
 		t.Errorf("read %+v\nwant %+v", again, want)
 	}
 }
@@ -69,7 +69,7 @@ func TestFrozenKeys(t *testing.T) {
 	}
 }
 
-// fill recursively sets every field of v to a nonzero value.
+// fill recursively sets every encoded field of v to a nonzero value.
 func fill(v reflect.Value) {
 	if id, ok := v.Addr().Interface().(*metric.ID); ok {
 		*id = metric.P99
@@ -82,7 +82,9 @@ func fill(v reflect.Value) {
 	switch v.Kind() {
 	case reflect.Struct:
 		for i := range v.NumField() {
-			fill(v.Field(i))
+			if v.Type().Field(i).Tag.Get("json") != "-" {
+				fill(v.Field(i))
+			}
 		}
 	case reflect.Pointer:
 		v.Set(reflect.New(v.Type().Elem()))

@@ -61,6 +61,9 @@ type Result struct {
 
 	// in a preview, the factor by which rates and queue lengths are scaled down
 	SlowMotion float64 `json:"slow_motion,omitzero"`
+
+	// Decision says why [Result.Lead] leads. It is nil unless another strategy improves on the baseline too.
+	Decision *Decision `json:"decision,omitempty"`
 }
 
 // AutoSeeds explains the number of seeds when it was chosen automatically. Seeds are added
@@ -233,23 +236,16 @@ type Strategy struct {
 	Data      Data       `json:"data,omitzero" seeds:"first"`
 	TradeOffs []TradeOff `json:"trade_offs" seeds:"first"`
 	Indicator Number     `json:"indicator" seeds:"first"` // see [Indicator]
-	// Improves reports whether the strategy meets an SLO that the baseline does not, is 1.2 times as close
-	// to it or, if both meet it, has an indicator that is better by that factor or headroom that the baseline lacks.
+	// OtherQuestion lists how the load, the faults or the measured period differ from the baseline's. A strategy
+	// that asks another question is judged by the SLO, but improves on nothing.
+	OtherQuestion []TradeOff `json:"other_question,omitempty" seeds:"first"`
+	Caveats       Caveats    `json:"caveats,omitempty" seeds:"first"`
+	// Improves reports whether the strategy meets an SLO that the baseline does not, is clearly closer
+	// to it or, if both meet it, has a clearly better indicator or headroom that the baseline lacks.
 	Improves bool `json:"improves,omitzero"`
-
-	// These fields are set only for an option of an [Advice].
-	// Caveats says, in a few words each, when the option is unsafe or does not work, as in "only if keys may expire".
-	Caveats []string `json:"caveats,omitempty"`
-	// DeclaredTradeOffs says what it costs beyond what a simulation measures, as clauses.
-	DeclaredTradeOffs []string `json:"declared_trade_offs,omitempty"`
-	// AsksForLess names the workloads that leave out work which, according to a caveat, they do not need.
+	// AsksForLess names the workloads in an option of an [Advice] that leave out work which, according to a
+	// caveat, they do not need.
 	AsksForLess []string `json:"asks_for_less,omitempty"`
-	// IsQuestion is set if it changes what the application does, or takes an event for planned.
-	IsQuestion bool `json:"is_question,omitzero"`
-	// LastResort is set if, according to a caveat, it gives up security or all persistence, needs downtime, or the
-	// client library has no option for it.
-	LastResort bool `json:"last_resort,omitzero"`
-	Refuted    bool `json:"refuted,omitzero"` // it has failed a [Retest], so it does not count as an improvement
 }
 
 // A Peak holds the measurements of the period in which a load with steps or a ramp is within 5% of its highest rate.

@@ -12,7 +12,7 @@ type SLO struct {
 	// is unfinished. It is empty for a strategy that was not run.
 	Verdict    Verdict     `json:"verdict,omitzero"`
 	Thresholds []Threshold `json:"thresholds"` // the scenario's own, followed by the defaults
-	// Unfinished lists the events, and the workloads with steps, a ramp or a job, for which some run ended too early.
+	// Unfinished lists the events and workloads for which some run ended too early.
 	Unfinished []Ref `json:"unfinished,omitempty"`
 	// NeededS is a duration in seconds that should be enough, if the verdict is inconclusive for lack of time.
 	NeededS float64 `json:"needed_duration_s,omitzero"`
@@ -67,6 +67,31 @@ func (r *Result) Lead() *Strategy {
 		return all[1]
 	}
 	return nil
+}
+
+// A Term is one of the criteria by which strategies are ordered.
+type Term string
+
+// Values of Term, from the most important to the least.
+const (
+	ByImprovement Term = "improvement" // see [Strategy.Improves]
+	ByWork        Term = "work"        // it does all the work, and is no last resort
+	ByVerdict     Term = "verdict"     // it meets the SLO
+	ByMiss        Term = "miss"        // how far it misses the stated objectives, and then the default ones
+	ByRelief      Term = "relief"      // the baseline meets the SLO too, but its indicator falls to 0
+	ByCapacity    Term = "capacity"    // takes the place of the previous three in a [Capacity]
+	ByHeadroom    Term = "headroom"    // see [Strategy.LacksHeadroom]
+	ByDataRisk    Term = "data-risk"   // it does not put data at risk
+	ByCost        Term = "cost"
+	ByCondition   Term = "condition" // see [Strategy.HasCatch]
+	ByMargin      Term = "margin"    // to the nearest limit, and then to the next
+	ByName        Term = "name"      // nothing else tells them apart, so it is a tie
+)
+
+// A Decision says why the first strategy in an order precedes the second.
+type Decision struct {
+	RunnerUp string `json:"runner_up"`
+	Term     Term   `json:"term"` // the first in which they differ
 }
 
 // NeededDuration returns the longest [SLO.NeededS] of any strategy, or 0 if no verdict waits for a longer run.

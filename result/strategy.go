@@ -43,11 +43,18 @@ func (s *Strategy) Utilization() float64 {
 	return utilization
 }
 
+// The levels from which a resource counts as saturated.
+const (
+	// HighUtilization leaves no headroom. The response time of an M/M/1 queue is then ten times its service time.
+	HighUtilization = 0.9
+	// FullUtilization leaves no capacity, within the error of a short run.
+	FullUtilization = 0.98
+)
+
 // LacksHeadroom reports whether some resource is over 90% busy, on average or at the peak, so that a little
 // more load would saturate it. It returns false for a closed loop, which saturates something by design.
 func (s *Strategy) LacksHeadroom() bool {
-	const almostFull = 0.9
-	return !s.IsClosedLoop() && s.Utilization() > almostFull
+	return !s.IsClosedLoop() && s.Utilization() > HighUtilization
 }
 
 // IsClosedLoop reports whether a significant part of the load is closed loop, so that a
@@ -104,4 +111,16 @@ func (s *Series) MeasuredSeconds() float64 {
 func (s *Strategy) HasLatency() bool {
 	fails := slices.ContainsFunc(s.Workloads, func(w Workload) bool { return w.Errors.MostlyFails() })
 	return s.Latency.P99.Mean > 0 && !s.Errors.MostlyFails() && !fails
+}
+
+// SeedValues returns the value of a metric in each run of s, or nil if any run lacks it.
+func (s *Strategy) SeedValues(key MetricKey) (values []float64) {
+	for _, run := range s.Runs {
+		v, ok := run.Values[key]
+		if !ok {
+			return nil
+		}
+		values = append(values, v)
+	}
+	return values
 }

@@ -56,17 +56,21 @@ const (
 	DroppedJobs  TradeOffKind = "dropped-jobs"  // jobs that no consumer gets
 	LostMessages TradeOffKind = "lost-messages" // share of the published messages
 
-	// These kinds say how the test differs from the baseline's.
-	MoreLoad      TradeOffKind = "more-load"      // multiple of the baseline's offered load
-	EventOff      TradeOffKind = "event-off"      // a fault does not happen; no value
-	EventChanged  TradeOffKind = "event-changed"  // a fault has other settings; no value
+	// These kinds, and WorkloadOff, are for [Strategy.OtherQuestion].
+	// multiple of the baseline's peak rate, for one workload or for all; 1 if only the schedule differs
+	OtherLoad     TradeOffKind = "other-load"
+	EventOff      TradeOffKind = "event-off"      // a fault, a restart or a migration does not happen; no value
+	EventChanged  TradeOffKind = "event-changed"  // a fault is new or has other settings; no value
 	WindowChanged TradeOffKind = "window-changed" // the duration or the warm-up differs; no value
 )
 
-// SkipsWork reports whether t turns off a fault, or leaves out some of a workload's work.
+// SkipsWork reports whether t leaves out some of a workload's work.
 func (t TradeOff) SkipsWork() bool {
-	return t.Kind == LessWork || t.Kind == LessData || t.Kind == WorkloadOff || t.Kind == EventOff
+	return t.Kind == LessWork || t.Kind == LessData || t.Kind == WorkloadOff
 }
+
+// IsCondition reports whether t is something that must be true of the application, rather than a cost.
+func (t TradeOff) IsCondition() bool { return t.Kind == LessData && t.Needs > 0 }
 
 // SkipsWork reports whether one of the trade-offs of s does.
 func (s *Strategy) SkipsWork() bool { return slices.ContainsFunc(s.TradeOffs, TradeOff.SkipsWork) }

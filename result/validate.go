@@ -192,12 +192,16 @@ func (v Verdict) validate() error { return oneOf(v, "", Pass, Fail, Inconclusive
 
 func (w Misplacement) validate() error { return oneOf(w, Duplicated, Stranded, Missing) }
 
+func (k CaveatKind) validate() error {
+	return oneOf(k, SideEffect, Conditional, DataRisk, LastResort, BreaksPurpose, FailedRetest)
+}
+
 func (k TradeOffKind) validate() error {
 	return oneOf(k, Machines, Proxies, IOThreads, ClientProcesses, CommandsPerOperation, CommandsPerRead,
 		CommandsPerWrite, StoredKeys, Memory, LocalCache, Invalidations, DatabaseReads, EvictedKeys, StaleReads,
 		LostDurability, BufferedWrites, CrossSlotErrors, WritesLost, FewerReplicas, MoreHardware, RenamedKeys,
 		SplitKeys,
 		OtherVersion, LessData,
-		LessWork, WorkloadOff, RefusedWork, FailingWork, DroppedJobs, LostMessages, MoreLoad, EventOff,
+		LessWork, WorkloadOff, RefusedWork, FailingWork, DroppedJobs, LostMessages, OtherLoad, EventOff,
 		EventChanged, WindowChanged)
 }

@@ -90,6 +90,13 @@ func (s *Spec) InitialRate() float64 {
 	return rate
 }
 
+// FinalRate is like [Spec.InitialRate] for the rate after the last step and the ramp.
+func (s *Spec) FinalRate() float64 {
+	rates := s.rates(0)
+	final := Spec{Rate: rates[len(rates)-1].Rate, OnOff: s.OnOff}
+	return final.InitialRate()
+}
+
 // RisesAt returns the first time at which a step or ramp takes the rate 10% above that at the start of the
 // run, or [sim.Never]. A ramp of random length counts with its median.
 func (s *Spec) RisesAt() sim.Time {

@@ -569,7 +569,7 @@ func (f *facts) recovery() float64 {
 		after, _ := parseQuantity(m[1])
 		return f.faultTime + after
 	}
-	if strings.Contains(f.before, "not interrupted") {
+	if strings.Contains(f.before, "not interrupted") || strings.Contains(f.before, "too early to show") {
 		return f.faultTime
 	}
 	return f.end

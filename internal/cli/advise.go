@@ -33,7 +33,7 @@ func (m *Main) adviseCommand() *cobra.Command {
 		Use:   "advise SCENARIO",
 		Short: "List and simulate options for a scenario's problem",
 		Long: `Find the cause of a scenario's problem, simulate the known mitigations for it, and
-recommend the best change to the application and the best change to the servers.
+recommend the best one. If that has a caveat, also show the best one without.
 Each row is a plain run with the scenario's seeds, duration and SLO.
 
 A recommendation must also pass a longer run. If it configures the clients or the

@@ -645,7 +645,7 @@ var (
 		Name: "migration.duration", Label: "migration time",
 		Topic: AboutMigration, Unit: Micros, Span: WholeRun, Selectors: byEvent, Common: true,
 		Compare:     Comparison{Scale: coarse},
-		Description: `duration of a slot migration; "never" if it does not finish`,
+		Description: `duration of a slot migration; "never" if it fails`,
 	})
 	MigrationSlots = define(Info{
 		Name: "migration.slots", Label: "migrated slots",

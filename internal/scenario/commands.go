@@ -213,12 +213,10 @@ func isScripted(c wire.Command) bool { return c.Complexity() == wire.Scripted }
 func inferCollections(all []Workload, gossip bool) {
 	for i := range all {
 		w := &all[i]
-		group := []*Workload{w} // the workloads with the same keys
-		commands := w.Executed()
-		for j := range all {
-			if other := &all[j]; j != i && other.sameKeys(w) {
-				group, commands = append(group, other), append(commands, other.Executed()...)
-			}
+		group := sharingKeys(all, w)
+		var commands []wire.Command
+		for _, o := range group {
+			commands = append(commands, o.Executed()...)
 		}
 		plain := w.Type == "" && w.Elements == 0 && w.Prefill == nil && w.StoredSize == 0 && w.Grows == nil &&
 			w.Kind.Accepts("mix")
@@ -245,6 +243,16 @@ func inferCollections(all []Workload, gossip bool) {
 			w.Grows = new(true)
 		}
 	}
+}
+
+// sharingKeys returns w, which is an element of all, and the other workloads that have the same keys.
+func sharingKeys(all []Workload, w *Workload) (group []*Workload) {
+	for i := range all {
+		if other := &all[i]; other == w || other.sameKeys(w) {
+			group = append(group, other)
+		}
+	}
+	return group
 }
 
 // ofType returns a predicate for the commands of one value type that have a property.
@@ -279,14 +287,12 @@ const maxLCSBytes = 11_585
 // collectionNotes returns notes on collections whose size is not what workload i suggests.
 func (s *Settings) collectionNotes(i int) (notes []string) {
 	w := &s.Workloads[i]
-	owner := &s.Workloads[slices.IndexFunc(s.Workloads, func(o Workload) bool {
-		return o.Name == w.Name || o.sameKeys(w)
-	})]
+	owner := s.Owner(sharingKeys(s.Workloads, w))
 	note := func(format string, args ...any) {
 		notes = append(notes, "workload."+w.Name+": "+fmt.Sprintf(format, args...))
 	}
 	if w.Elements > 0 && w.Elements != owner.Elements {
-		note("its keys start with %d elements, not %d, because workload.%s uses them first. "+
+		note("its keys start with %d elements, not %d, because workload.%s has more. "+
 			"Set the same elements in both",
 			owner.Elements, w.Elements, owner.Name)
 	}

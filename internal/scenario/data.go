@@ -134,7 +134,8 @@ func (s *Settings) callsOf(w *Workload) (all []callRate) {
 type keyTraffic struct {
 	reads, creates, deletes float64
 	overwrites, expires     float64 // writes that remove the TTL, and commands that set one on an existing key
-	adds, removes           bool    // elements
+	adds, elements          float64 // commands that add elements, and the elements that they add
+	removes                 bool    // elements
 	setsTTL                 bool
 	timed, keySeconds       float64 // commands that set a TTL, and the sum of their TTLs
 	bytes                   float64 // sum of the sizes of the keys that creates counts
@@ -164,22 +165,30 @@ func (t *keyTraffic) add(w *Workload, c callRate, size float64) {
 	if c.ReturnsValues() {
 		t.reads += c.rate
 	}
-	if limit := c.Count(w.CountOf(c.Command)); c.Complexity() == wire.Trimming && limit != wire.All {
-		t.maxLength = max(t.maxLength, int(limit))
+	count := c.Count(w.CountOf(c.Command))
+	if c.Complexity() == wire.Trimming {
+		if count != wire.All {
+			t.maxLength = max(t.maxLength, int(count))
+		}
+		count = 1 // XADD adds one entry.
+	}
+	if c.Adds() {
+		t.adds += c.rate
+		t.elements += float64(c.rate * float64(count))
 	}
 	t.setsTTL = t.setsTTL || setsTTL
-	t.adds = t.adds || c.Adds()
 	t.removes = t.removes || c.Shrinks() || c.Deletes() || w.Consumers > 0 && w.Type != "stream"
 }
 
 // trafficOf totals the commands of workloads that share their keys.
 func (s *Settings) trafficOf(group ...*Workload) (t keyTraffic) {
+	owner := s.Owner(group)
 	for _, w := range group {
 		own := s.bytesPerKey(w)
 		for _, c := range s.callsOf(w) {
 			size := own
-			if !c.Overwrites() && group[0].PrefillRatio() > 0 { // The key keeps what it held at the start.
-				size = max(own, s.bytesPerKey(group[0]))
+			if !c.Overwrites() && owner.PrefillRatio() > 0 { // The key keeps what it held at the start.
+				size = max(own, s.bytesPerKey(owner))
 			}
 			t.add(w, c, size)
 		}
@@ -194,19 +203,33 @@ func (s *Settings) busiest(group []*Workload, rate func(keyTraffic) float64) *Wo
 	})
 }
 
+// Owner returns the workload of group that decides what their common keys hold at the start. Of those that state a
+// size, it is the one with the most elements, and then with the largest values.
+func (s *Settings) Owner(group []*Workload) *Workload {
+	return slices.MaxFunc(group, func(a, b *Workload) int {
+		switch {
+		case a.StatesSize == b.StatesSize:
+			return cmp.Or(cmp.Compare(a.Elements, b.Elements), cmp.Compare(s.bytesPerKey(a), s.bytesPerKey(b)))
+		case a.StatesSize:
+			return 1
+		}
+		return -1
+	})
+}
+
 // KeySet describes the keys that the workloads of group have in common, except for their numbers.
 func (s *Settings) KeySet(group []*Workload) cluster.KeySet {
-	first := group[0]
-	set := cluster.KeySet{Stated: first.PrefillRatio()}
+	owner := s.Owner(group)
+	set := cluster.KeySet{Stated: owner.PrefillRatio()}
 	set.Weight = 1
-	if first.Sample > 0 {
-		set.Weight = float64(first.Count) / float64(first.Sample)
+	if owner.Sample > 0 {
+		set.Weight = float64(owner.Count) / float64(owner.Sample)
 	}
 	var hasPrefill, hasSize, hasUnknownWrites bool
 	for _, w := range group {
 		writes := slices.ContainsFunc(w.Executed(), wire.Command.Writes)
 		isJob := !w.Every.IsZero()
-		if w.Prefill != nil && !hasPrefill {
+		if w.Prefill != nil && (!hasPrefill || *w.Prefill > set.Stated) {
 			set.Stated, hasPrefill = *w.Prefill, true
 		}
 		hasSize = hasSize || w.TotalSize > 0 || w.BasisName != ""
@@ -216,12 +239,12 @@ func (s *Settings) KeySet(group []*Workload) cluster.KeySet {
 		set.IsSequential = set.IsSequential || writes && (isJob || w.Popularity.Kind == "sequential")
 		set.HasWeightedTags = set.HasWeightedTags || len(w.TagWeights) > 0
 	}
-	if first.Resizes() {
-		set.MaxBytes = s.maxCollectionBytes(group)
+	if owner.Resizes() {
+		set.MaxBytes, set.AddedBytes = s.maxCollectionBytes(group), s.addedBytes(group)
 	}
-	isCached := s.Origin.Enabled() && first.Kind != workloads.KindCounter
+	isCached := s.Origin.Enabled() && owner.Kind != workloads.KindCounter
 	switch {
-	case hasPrefill || first.Resizes():
+	case hasPrefill || owner.Resizes():
 	case isCached:
 		set.Settles = s.Origin.Warm == nil && s.Origin.FillTime == 0
 	default:
@@ -254,6 +277,25 @@ func (s *Settings) maxCollectionBytes(group []*Workload) float64 {
 	}
 	writer.Elements = max(1, int(length))
 	return s.bytesPerKey(&writer) * length / float64(writer.Elements)
+}
+
+// addedBytes returns [cluster.KeySet.AddedBytes] for the collections of group.
+func (s *Settings) addedBytes(group []*Workload) float64 {
+	const many = 1000 // elements, among which the overhead of the key is negligible
+	var commands, bytes float64
+	for _, w := range group {
+		t, long := s.trafficOf(w), *w
+		if t.removes || t.adds > 0 && w.IsClosedLoop() {
+			return 0
+		}
+		long.Elements = many
+		commands += t.adds
+		bytes += t.elements * s.bytesPerKey(&long) / many
+	}
+	if commands == 0 {
+		return 0
+	}
+	return bytes / commands
 }
 
 // effectOfTTLs returns the factor by which the strategy's TTLs change the keys that the writes of group keep alive.
@@ -312,10 +354,10 @@ func (s *Settings) writtenKeys(group []*Workload) (keys, persistent float64) {
 	return keys * t.creates / (t.creates + t.deletes), persistent
 }
 
-// sharedKeyspace describes the keys that the workloads of group have in common. The first decides what they hold at
-// the start. The sizes and TTLs of written keys are those of the writers, weighted by their rates.
+// sharedKeyspace describes the keys that the workloads of group have in common. The sizes and TTLs of written keys
+// are those of the writers, weighted by their rates.
 func (s *Settings) sharedKeyspace(group []*Workload) result.Keyspace {
-	first, t := *group[0], s.trafficOf(group...)
+	first, t := *s.Owner(group), s.trafficOf(group...)
 	reader := s.busiest(group, func(t keyTraffic) float64 { return t.reads })
 	ttls := map[string]float64{}
 	for _, w := range group {
@@ -341,9 +383,9 @@ func (s *Settings) sharedKeyspace(group []*Workload) result.Keyspace {
 		k.Bytes = float64((k.Keys-written)*s.bytesPerKey(&first)) + written*t.bytes/t.creates
 	}
 	k.TTLs = ttls
-	k.Pattern, k.Workload = cmp.Or(first.KeyPattern, cmp.Or(first.KeyList...), first.File), first.Name
+	k.Pattern, k.Workload = cmp.Or(first.KeyPattern, cmp.Or(first.KeyList...), first.File), group[0].Name
 	k.Reads, k.Writes, k.Persistent, k.MaxLength = t.reads, t.creates, persistent, t.maxLength
-	k.Grows = t.adds && !t.removes && t.maxLength == 0
+	k.Grows = t.adds > 0 && !t.removes && t.maxLength == 0
 	if persistent == 0 && k.Keys == written && written > 0.9*t.creates*ttl {
 		k.NewKeys = t.creates
 	}

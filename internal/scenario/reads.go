@@ -6,6 +6,8 @@ import (
 
 	"hotslot/sim/cache"
 	"hotslot/sim/client"
+	"hotslot/sim/wire"
+	"hotslot/workloads"
 )
 
 // ReadFromOf returns the read policy that applies to w. If there is a proxy, that is the proxy's.
@@ -14,6 +16,30 @@ func (s *Settings) ReadFromOf(w *Workload) client.ReadFrom {
 		return s.Proxy.ReadFrom
 	}
 	return cmp.Or(w.ReadFrom, s.Client.ReadFrom)
+}
+
+// ReadShare returns the share of w's operations that a replica could serve.
+func (w *Workload) ReadShare() float64 {
+	switch w.Kind {
+	case workloads.KindCounter:
+		if w.Workers > 0 || w.ReadRate == 0 {
+			return 0
+		}
+		return w.ReadRate / (w.ReadRate + w.Rate)
+	case workloads.KindRecorded:
+		return 1 // unknown, so any of them might
+	}
+	return w.ShareOf(func(c wire.Command) bool { return !c.Writes() && !c.Publishes() && !c.Blocks() })
+}
+
+// ShareOf returns the share of w's operations whose command satisfies f.
+func (w *Workload) ShareOf(f func(wire.Command) bool) (share float64) {
+	for _, s := range w.NamedCommands() {
+		if c, ok := w.Lookup(s.Command); ok && f(c) {
+			share += s.Share
+		}
+	}
+	return share
 }
 
 // ReadsFromReplicas reports whether the reads of any workload may go to replicas.

@@ -68,6 +68,10 @@ func (b *binder) workload(name string, v *value) Workload {
 	kind := workloads.Kind(kindName)
 	w := schema.DefaultFor[workloadTable](kindName)
 	w.Name = name
+	w.StatesSize = slices.ContainsFunc(
+		[]string{"preset", "value_size", "value_sizes", "stored_size", "elements"},
+		v.has,
+	)
 	if t.values["value_size"] != nil {
 		preset.Spec.ValueSizes = nil
 	}

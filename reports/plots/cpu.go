@@ -15,7 +15,7 @@ import (
 const (
 	visibleCPU   = 0.05
 	busyCPU      = 0.5
-	saturatedCPU = 0.9
+	saturatedCPU = result.HighUtilization
 )
 
 // A nodeSet is the nodes of one strategy, primaries first.

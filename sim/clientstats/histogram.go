@@ -103,6 +103,33 @@ func (h *Histogram) Add(o *Histogram) {
 	h.max = max(h.max, o.max)
 }
 
+// Subset returns the operations of h that w has also counted. A Window has no breakdowns, so each operation gets
+// the mean breakdown of those in h that have the same latency.
+func (h *Histogram) Subset(w *Window) *Histogram {
+	subset := NewHistogram()
+	for i, n := range w.cells {
+		first, left := i*cellsPerWindowCell, uint64(0)
+		cells := h.cells[first : first+cellsPerWindowCell]
+		for _, c := range cells {
+			left += c.count
+		}
+		wanted := min(uint64(n), left)
+		for j, c := range cells {
+			if wanted == 0 {
+				break
+			}
+			if taken := c.count * wanted / left; taken > 0 {
+				subset.cells[first+j] = cell{count: taken, sum: c.sum.scale(taken, c.count)}
+				subset.count += taken
+				subset.max = min(h.max, time.Duration(lowerBound(first+j+1)-1))
+				wanted -= taken
+			}
+			left -= c.count
+		}
+	}
+	return subset
+}
+
 // Hash writes the contents of h to w, which is normally a hash function.
 func (h *Histogram) Hash(w io.Writer) {
 	var line []byte

@@ -22,6 +22,9 @@ type KeySet struct {
 	Settles  bool
 	Expires  bool    // a workload or the origin gives the keys a TTL
 	MaxBytes float64 // mean size at which its collections stop growing, or 0
+	// AddedBytes is the mean growth from a command that adds elements. It is 0 unless the rate of those commands is
+	// known and none removes elements.
+	AddedBytes float64
 }
 
 // An Outlook describes the data of one node at the end of the measured interval, and what becomes of it.
@@ -41,6 +44,7 @@ type setOutlook struct {
 	classes []classOutlook
 	kept    float64 // share that the policy cannot evict
 	grown   float64 // by how much its collections have grown in the run
+	added   float64 // by how much they grow per second according to [KeySet.AddedBytes]
 	limit   float64 // to which they can grow
 }
 
@@ -51,7 +55,8 @@ type classOutlook struct {
 }
 
 // Needed returns the bytes that the data needs at the given seconds since the start of the run if nothing is evicted,
-// and the part that cannot be evicted. The collections grow by the given bytes per second after the run.
+// and the part that cannot be evicted. After the run, the collections grow by the given bytes per second, or by what
+// their writes add if that is more.
 func (o *Outlook) Needed(seconds, growth float64) (all, kept float64) {
 	grown := 0.0
 	for _, s := range o.sets {
@@ -63,8 +68,9 @@ func (o *Outlook) Needed(seconds, growth float64) (all, kept float64) {
 		for _, c := range s.classes {
 			bytes += float64(c.all * c.Keys(c.initial/c.all, seconds))
 		}
-		if s.grown > 0 {
-			bytes = min(s.limit, s.today+float64(growth*s.grown/grown*max(0, seconds-o.end)))
+		if s.grown > 0 || s.added > 0 {
+			rate := max(s.added, growth*s.grown/max(1, grown))
+			bytes = min(s.limit, s.today+float64(rate*max(0, seconds-o.end)))
 		}
 		all += max(s.today, bytes)
 		kept += float64(s.kept * max(s.today, bytes))
@@ -156,14 +162,18 @@ func (c *Config) keptShare(set *KeySet, turnover *cache.Turnover) float64 {
 // projectSet adds set to the outlook of each primary. The turnover is nil if its writes do not matter.
 func (cl *Cluster) projectSet(set *KeySet, turnover *cache.Turnover, owners []int) {
 	type totals struct {
-		keys, all, initial, held, live float64
-		classes                        []classOutlook
+		keys, all, initial, held, live, adds float64
+		classes                              []classOutlook
 	}
 	byNode := make([]totals, len(cl.Nodes))
 	start := keyspace.Keys{Dataset: cl.initialKeys, Overhead: cl.Nodes[0].DB().Overhead}
 	var ttl int64
 	if set.Expires {
 		ttl = start.TTL
+	}
+	var adds []float64
+	if set.AddedBytes > 0 {
+		adds = cl.Config.SustainedRates(func(_ int, command wire.Command) bool { return command.Adds() })
 	}
 	for key := set.First; key < set.End; key++ {
 		node := owners[start.SlotOf(key)] - 1
@@ -184,6 +194,9 @@ func (cl *Cluster) projectSet(set *KeySet, turnover *cache.Turnover, owners []in
 		if !db.KeyIsExpired(cl.Span.To, key) {
 			t.live += held
 		}
+		if adds != nil {
+			t.adds += adds[key]
+		}
 		if turnover != nil {
 			if t.classes == nil {
 				t.classes = make([]classOutlook, len(turnover.Classes))
@@ -197,7 +210,7 @@ func (cl *Cluster) projectSet(set *KeySet, turnover *cache.Turnover, owners []in
 		s := setOutlook{today: max(t.live, set.Stated*set.Weight*t.all), kept: kept, limit: math.Inf(1)}
 		s.classes = slices.DeleteFunc(t.classes, func(c classOutlook) bool { return c.all == 0 })
 		if start.Resizes(set.First) {
-			s.grown = max(0, t.live-t.initial)
+			s.grown, s.added = max(0, t.live-t.initial), t.adds*set.AddedBytes
 		}
 		if set.MaxBytes > 0 {
 			s.limit = set.MaxBytes * set.Weight * t.keys

@@ -50,15 +50,19 @@ func (s *State) startFailoverIfNeeded() bool {
 	if !s.odown || f.stage != noFailover || s.since(f.startTime) < 2*s.env.FailoverTimeout {
 		return false
 	}
-	s.startFailover()
+	s.startFailover(false)
 	return true
 }
 
-// startFailover starts a failover in a new epoch (sentinelStartFailover).
-func (s *State) startFailover() {
+// startFailover starts a failover in a new epoch (sentinelStartFailover). A forced one needs no election.
+func (s *State) startFailover(forced bool) {
+	var mode int64
+	if forced {
+		s.failover.forced, mode = true, 1
+	}
 	s.epoch++
 	s.logEvent(wire.EventNewEpoch, slots.None, int64(s.epoch), 0)
-	s.logEvent(wire.EventTryFailover, s.primary, 0, 0)
+	s.logEvent(wire.EventTryFailover, s.primary, mode, 0)
 	s.failover.epoch, s.failover.startTime = s.epoch, s.jitteredNow()
 	s.enterStage(waitStart)
 }
@@ -74,8 +78,7 @@ func (s *State) Failover(now sim.Time, out *Out) {
 	case s.chooseReplica() == slots.None:
 		s.abort(wire.NoGoodReplica)
 	default:
-		s.startFailover()
-		s.failover.forced = true
+		s.startFailover(true)
 	}
 }
 

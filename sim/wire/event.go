@@ -128,7 +128,7 @@ const (
 	EventODown            // +odown: a quorum considers the primary down; A: number of votes; B: the quorum
 	EventODownCleared     // -odown
 	EventNewEpoch         // A: epoch
-	EventTryFailover      // About: the primary
+	EventTryFailover      // About: the primary; A: 1 if SENTINEL FAILOVER asked for it
 	EventVoteForLeader    // About: the Sentinel voted for; A: epoch
 	EventElectedLeader    // About: the primary; A: epoch
 	EventSelectedReplica  // About: the replica chosen for promotion

@@ -110,7 +110,7 @@ var claims = map[*regexp.Regexp]func(t table, m []string) bool{
 	regexp.MustCompile(`(?:^|\. )(\S+) (?:already )?(meets|misses) the SLO`): func(t table, m []string) bool {
 		return t.row(m[1]).SLO.Verdict == map[string]string{"meets": "pass", "misses": "fail"}[m[2]]
 	},
-	regexp.MustCompile(`No strategy (?:clearly )?meets`): func(t table, _ []string) bool {
+	regexp.MustCompile(`No strategy (?:clearly )?meets the SLO(?:\.|$)`): func(t table, _ []string) bool {
 		return !slices.ContainsFunc(t.Strategies, func(r row) bool { return r.SLO.Verdict == "pass" })
 	},
 	regexp.MustCompile(`(\S+) (?:keeps up with the load|ends the overload)`): func(t table, m []string) bool {

@@ -27,13 +27,15 @@ func (r *Run) OutageSeconds(t checker.Tally) float64 {
 	return float64(t.Unavailable) * seconds(r.cl.Span.To) / float64(max(1, len(r.cl.BufferedWrites)))
 }
 
+// quietGaps is how many of the mean gaps between failures must pass without one before they count as over.
+const quietGaps = 5
+
 // isOngoing reports whether the failures in t seem to continue beyond the end of the run,
 // because the time since the last one is short or not unusual for the gaps between them.
 func (r *Run) isOngoing(t checker.Tally) bool {
-	const gaps = 5
 	quiet := r.cl.Span.To.Sub(t.Last)
 	return t.Failed > 0 &&
-		quiet <= max(time.Duration(r.cl.Span.To)/100, gaps*t.Last.Sub(t.First)/time.Duration(t.Failed))
+		quiet <= max(time.Duration(r.cl.Span.To)/100, quietGaps*t.Last.Sub(t.First)/time.Duration(t.Failed))
 }
 
 // eventRecords says what became of each scenario event, ignoring repeats.
@@ -194,6 +196,8 @@ func (r *Run) faultStory(nodes []result.Node) *result.Fault {
 }
 
 func (r *Run) bucketStart(at sim.Time) sim.Time { return at - at%sim.Time(r.cl.Span.Bucket) }
+
+func (r *Run) bucketEnd(at sim.Time) sim.Time { return r.bucketStart(at).Add(r.cl.Span.Bucket) }
 
 // unprotectedPrimaries returns the number of running primaries that own slots, have no running
 // replica, and belong to a shard that started out with one.

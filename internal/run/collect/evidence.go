@@ -21,7 +21,7 @@ func (r *Run) Workloads() []Workload { return r.clients.workloads }
 // Slowest returns the mean latency breakdown of the successful operations above a quantile, and their
 // number. It covers the named workload, or all workloads if the name is empty.
 func (r *Run) Slowest(workload string, quantile float64) (result.Breakdown, float64) {
-	sum, n := r.clients.of(workload).latency.Slowest(quantile)
+	sum, n := r.latencyOf(workload).Slowest(quantile)
 	return breakdown(sum, n), float64(n)
 }
 

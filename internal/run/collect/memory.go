@@ -152,10 +152,30 @@ func (r *Run) BufferGrowth(i int) float64 {
 }
 
 // collectionsGrow reports whether the number of elements in collections is still growing at
-// the end of the run.
+// the end of the run, and by more than consumers that take many at once can leave behind by chance.
 func (r *Run) collectionsGrow() bool {
-	return finalLengthIfGrowing(r.cl, r.cl.ListElements, r.clients.all.Ops[wire.WriteOp]) > 0
+	n, variance := r.cl.ListElements, 0.0
+	for i := 1; i < len(n); i++ {
+		drop := float64(max(0, n[i-1]-n[i]))
+		variance += float64(drop * drop)
+	}
+	return finalLengthIfGrowing(r.cl, n, r.collectionWrites()) > 0 &&
+		exceedsChance(float64(n[len(n)-1]-slices.Min(n)), variance)
 }
+
+// collectionWrites returns the number of writes by the workloads whose collections change size.
+func (r *Run) collectionWrites() (n uint64) {
+	for i, w := range r.clients.workloads {
+		if w.Keys().Len() > 0 && r.cl.Config.Keys.Resizes(w.First) {
+			n += r.clients.groups[i].Ops[wire.WriteOp]
+		}
+	}
+	return n
+}
+
+// exceedsChance reports whether growth is more than three standard deviations of a random walk. Its variance is the
+// sum of the squares of its steps.
+func exceedsChance(growth, variance float64) bool { return growth > 3*math.Sqrt(variance) }
 
 // DataGrew reports whether the data on node i grew during the run by more than 1%, and by more than
 // the final size of its buffers.
@@ -184,11 +204,10 @@ func (r *Run) GrowingCollection() (key wire.Key, elements uint32, grows bool) {
 	capped := slices.ContainsFunc(r.clients.workloads, func(w Workload) bool {
 		return w.Spec.MaxLength > 0 && w.has(key)
 	})
-	// A random walk of n steps stays within 3√n of its start. Many keys that each get their first few
-	// elements pass that test together, so the longest must also pass it alone.
-	exceedsChance := func(growth, steps float64) bool { return growth > 3*math.Sqrt(steps) }
+	// Each write is a step. Many keys that each get their first few elements pass that test together, so the longest
+	// must also pass it alone.
 	return key, elements, !capped && exceedsChance(float64(elements), float64(elements)) &&
-		exceedsChance(float64(n[len(n)-1]-slices.Min(n)), float64(r.clients.all.Ops[wire.WriteOp]))
+		exceedsChance(float64(n[len(n)-1]-slices.Min(n)), float64(r.collectionWrites()))
 }
 
 // has reports whether key is one of the keys of w.

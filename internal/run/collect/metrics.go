@@ -385,12 +385,15 @@ var evaluations = map[metric.ID]evaluation{
 	metric.BusUtilizationMean: {value: func(q *query) float64 { return mean(q.busUtilization()) }},
 
 	// Slot migration.
-	metric.MigrationDuration: {value: func(q *query) float64 {
-		if all := q.eachMigration(migrationDuration); len(all) > 0 {
-			return largest(all)
-		}
-		return never
-	}},
+	metric.MigrationDuration: {
+		value: func(q *query) float64 {
+			if all := q.eachMigration(q.migrationDuration); len(all) > 0 || endsMidMigration(q) {
+				return largest(all)
+			}
+			return never
+		},
+		truncated: endsMidMigration,
+	},
 	metric.MigrationSlots: {
 		value: overMigrations(sum, func(g *operator.Migration) float64 { return float64(g.Moved) }),
 	},
@@ -670,7 +673,14 @@ func endsInOutage(q *query) bool { return q.cl.Outage.Uncovered > 0 }
 
 func endsWithBacklog(q *query) bool { return q.clients.growingWriteQueue() > 0 }
 
+// endsMidMigration reports whether a selected migration is in progress or still to come.
 func endsMidMigration(q *query) bool {
+	for i, e := range q.cl.Config.Events {
+		isDue := e.MovesSlots() && q.cl.Faults.DueTimes[i] != sim.Never
+		if isDue && q.selectsEvent(e.Name) && q.timeline.migrationOf(e.Name) == nil {
+			return true
+		}
+	}
 	return sum(q.eachMigration(func(g *operator.Migration) float64 { return indicator(g.Ended == sim.Never) })) > 0
 }
 

@@ -1,6 +1,7 @@
 package collect
 
 import (
+	"cmp"
 	"math"
 	"time"
 
@@ -26,19 +27,21 @@ func uncoveredSlots(cl *cluster.Cluster) (all []result.Uncovered) {
 // eachMigration returns the result of value for each migration that q selects.
 func (q *query) eachMigration(value func(*operator.Migration) float64) (all []float64) {
 	for _, g := range q.cl.Operator.Migrations() {
-		if event := q.Selector["event"]; event == "" || event == g.Event {
+		if q.selectsEvent(g.Event) {
 			all = append(all, value(g))
 		}
 	}
 	return all
 }
 
-// migrationDuration returns the duration of g in microseconds, or never if it did not succeed.
-func migrationDuration(g *operator.Migration) float64 {
-	if !succeeded(g) {
+func (q *query) selectsEvent(name string) bool { return cmp.Or(q.Selector["event"], name) == name }
+
+// migrationDuration returns the microseconds that g has taken by the end of the run, or never if it has failed.
+func (q *query) migrationDuration(g *operator.Migration) float64 {
+	if migrationFailed(g) > 0 {
 		return never
 	}
-	return micros(g.Ended.Sub(g.Started))
+	return micros(max(0, min(g.Ended, q.cl.Span.To).Sub(g.Started)))
 }
 
 // migrationFailed returns 1 if g ended without moving all of its slots, and 0 otherwise.

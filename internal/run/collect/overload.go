@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"hotslot/sim"
 	"hotslot/sim/clientstats"
 	"hotslot/sim/cluster"
 	"hotslot/sim/serverstats"
@@ -59,36 +60,52 @@ func (r *Run) FallsBehind() bool {
 	return fallsBehind(r.clients.all) || slices.ContainsFunc(r.clients.groups, fallsBehind)
 }
 
-// backlogGrows reports whether the open-loop operations of a group pile up. Those that wait for a failed node do not
-// count, and neither does a backlog that has been cleared before, as that of a periodic burst has.
+// backlogGrows reports whether the open-loop operations of a group pile up, either in the measured interval or since
+// the last step in the load, which the time before it would dilute.
+func (r *Run) backlogGrows(g *group) bool {
+	lastStep := r.cl.Span.From
+	for _, w := range r.clients.workloads {
+		for _, step := range w.Spec.Steps {
+			if at := sim.Time(step.At); r.timeToObserve(at) == 0 {
+				lastStep = max(lastStep, at)
+			}
+		}
+	}
+	return r.backlogGrowsSince(g, r.cl.Span.From) || r.backlogGrowsSince(g, lastStep)
+}
+
+// backlogGrowsSince is like backlogGrows for the time from a given one on. Operations that wait for a failed node do
+// not count, and neither does a backlog that has been cleared before, as that of a periodic burst has.
 //
 // The number in flight must grow by more than the standard deviation of a Poisson count, and by 5% of the operations
 // that start. If their latency rises to match, 0.5% is enough.
-func (r *Run) backlogGrows(of *group) bool {
+func (r *Run) backlogGrowsSince(of *group, from sim.Time) bool {
 	const slight, obvious = 0.005, 0.05
 	span, g := &r.cl.Span, *of
 	isClosedLoop := func(r *clientstats.Recorder) bool { return r.ClosedLoop }
 	g.recorders = slices.DeleteFunc(slices.Clone(g.recorders), isClosedLoop)
-	started, inFlight := float64(g.started(span.From, span.To)), g.inFlight(span)[span.IntervalAt(span.From):]
+	first, _ := span.Between(from, span.To)
+	started, inFlight := float64(g.started(from, span.To)), g.inFlight(span)
 	final := inFlight[len(inFlight)-1] - int64(g.stranded)
-	growth := float64(final - inFlight[0])
+	growth := float64(final - inFlight[first])
 	faults, _ := r.faults()
 	endsDuringFailover := len(faults) > 0 && r.cl.Outage.Uncovered > 0
 	if growth <= max(slight*started, math.Sqrt(started)) || endsDuringFailover {
 		return false
 	}
 	peak, outsideOutages := int64(0), g.without(r.outages())
-	for i, n := range inFlight[:len(inFlight)-1] {
-		if !outsideOutages.skips(g.recorders[0], span.IntervalAt(span.From)+i) {
+	for i := span.IntervalAt(span.From); i < span.Intervals(); i++ {
+		n := inFlight[i]
+		if !outsideOutages.skips(g.recorders[0], i) {
 			peak = max(peak, n)
 		}
 		if peak >= final && n < final/4 { // Under overload, each batch of replies lowers it by up to a half.
 			return false
 		}
 	}
-	length := span.To.Sub(span.From)
-	early := g.window(quarter(span.From, length, 1), quarter(span.From, length, 2))
-	late := g.window(quarter(span.From, length, 3), span.To)
+	length := span.To.Sub(from)
+	early := g.window(quarter(from, length, 1), quarter(from, length, 2))
+	late := g.window(quarter(from, length, 3), span.To)
 	return growth > obvious*started || (late.Mean()-early.Mean()).Seconds() > slight*length.Seconds()/2
 }
 

@@ -16,16 +16,20 @@ type consumerStats struct {
 	backlog  *queue.Backlog
 	recorder *clientstats.Recorder
 	busy     float64 // share of time spent processing jobs
+	// Jobs per second in the scenario: those that the workload adds in the end, and the most that it can take.
+	offered, capacity float64
 }
 
 // queueStats holds the measurements of some or all consumers.
 type queueStats []consumerStats
 
-func newQueueStats(cl *cluster.Cluster) (all queueStats) {
+func newQueueStats(cl *cluster.Cluster, workloads []Workload, workloadOf []int) (all queueStats) {
 	for i := range cl.Config.Workloads {
 		if w := &cl.Config.Workloads[i]; w.Queue != nil {
 			all = append(all, consumerStats{workload: w.Name, group: w.Queue, backlog: cl.Queues.BacklogOf(w.Queue),
-				recorder: cl.Recorders[i], busy: cl.Client.ConsumerUtilization(w.Number)})
+				recorder: cl.Recorders[i], busy: cl.Client.ConsumerUtilization(w.Number),
+				offered:  workloads[workloadOf[i]].Spec.FinalRate(),
+				capacity: float64(w.Queue.Consumers) / w.ThinkTime.Mean().Seconds()})
 		}
 	}
 	return all
@@ -34,6 +38,11 @@ func newQueueStats(cl *cluster.Cluster) (all queueStats) {
 // of returns the consumers of the named workload, or all consumers if name is empty.
 func (qs queueStats) of(name string) queueStats {
 	return slices.DeleteFunc(slices.Clone(qs), func(c consumerStats) bool { return name != "" && c.workload != name })
+}
+
+// sharing returns the consumers of b.
+func (qs queueStats) sharing(b *queue.Backlog) queueStats {
+	return slices.DeleteFunc(slices.Clone(qs), func(c consumerStats) bool { return c.backlog != b })
 }
 
 // each returns f for each distinct backlog. Several workloads can consume from one.
@@ -93,15 +102,18 @@ func (qs queueStats) errors() (n float64) {
 }
 
 // growingJobs returns the number of jobs that end the run in backlogs that keep growing.
-// It ignores a backlog of a few jobs per consumer, which is normal fluctuation, unless it rises steadily.
+// It ignores a backlog of a few jobs per consumer, which is normal fluctuation, unless it rises steadily or the rates
+// in the scenario say that it must.
 func (qs queueStats) growingJobs(cl *cluster.Cluster) float64 {
 	const minJobsPerConsumer, minShare = 3, 0.02
 	return sum(qs.each(func(b *queue.Backlog) float64 {
-		consumers := 0
-		for _, c := range qs {
-			if c.backlog == b {
-				consumers += c.group.Consumers
-			}
+		consumers, excess := 0, 0.0
+		for _, c := range qs.sharing(b) {
+			consumers += c.group.Consumers
+			excess += c.offered - c.capacity
+		}
+		if excess > 0 {
+			return float64(max(1, b.Samples[len(b.Samples)-1]))
 		}
 		jobs := finalLengthIfGrowing(cl, b.Samples, b.Added)
 		isSmall := jobs < minJobsPerConsumer*consumers && b.Taken > b.Added/2 ||
@@ -146,11 +158,11 @@ type Consumers struct {
 
 // Consumers returns an entry for each workload that has consumers.
 func (r *Run) Consumers() (all []Consumers) {
-	for i, c := range r.queues {
+	for _, c := range r.queues {
 		all = append(all, Consumers{
 			Workload: c.workload,
 			Busy:     c.busy,
-			Growing:  r.queues[i : i+1].growingJobs(r.cl),
+			Growing:  r.queues.sharing(c.backlog).growingJobs(r.cl),
 			Dropped:  c.backlog.Dropped,
 			Taken:    float64(c.backlog.Taken) / MeasuredSeconds(r.cl),
 			Added:    float64(c.backlog.Added) / MeasuredSeconds(r.cl),

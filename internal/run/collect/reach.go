@@ -17,12 +17,7 @@ type Interval struct{ From, To sim.Time }
 // use the shard of any of the given nodes. A nil slice sets no condition. The intervals must be in order of their
 // start. Only the operations that q covers count, so it heeds the workload and the time window of q.
 func (r *Run) Exposed(q result.Quantity, nodes []int, intervals []Interval) (n float64) {
-	window := Interval{r.cl.Span.From, r.cl.Span.To}
-	if q.HasWindow() {
-		if from, to, happened := r.timeline.windowBounds(q.Window); happened {
-			window = Interval{from, to}
-		}
-	}
+	window := r.boundsOf(q)
 	if intervals == nil {
 		intervals = []Interval{window}
 	}
@@ -124,5 +119,5 @@ func (r *Run) Counters(workload string) *clientstats.Measured {
 // SlowerThan returns the number of successful operations that took longer than limit. It covers the named workload,
 // or all workloads if the name is empty.
 func (r *Run) SlowerThan(workload string, limit time.Duration) float64 {
-	return float64(r.clients.of(workload).latency.CountAbove(limit))
+	return float64(r.latencyOf(workload).CountAbove(limit))
 }

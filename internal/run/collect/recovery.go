@@ -21,7 +21,7 @@ type outage struct {
 	since    sim.Time      // operations that are in flight from this time on can be affected
 	unserved bool          // it begins with a slot that is not served
 	failures checker.Tally // the operations that fail in it
-	ongoing  bool          // the run ends first
+	ongoing  bool          // the run or the traffic ends first
 }
 
 // touches reports whether interval i of a recorder holds operations that o affects. That includes those that start
@@ -84,6 +84,7 @@ func (r *Run) outages() (all []outage) {
 		if last.to >= r.cl.Span.To || r.isOngoing(last.failures) {
 			last.to, last.ongoing = r.cl.Span.To, true
 		}
+		last.ongoing = last.ongoing || r.endsWithTraffic(last.failures)
 		// Without a fault, a slow command that happens to be running at the end is not an outage that never ends.
 		isBrief := last.ongoing && last.to.Sub(last.from) < clientstats.HangTime
 		if isBrief && len(onsets) == 0 && last.from > r.cl.Span.From {
@@ -91,6 +92,21 @@ func (r *Run) outages() (all []outage) {
 		}
 	}
 	return all
+}
+
+// endsWithTraffic reports whether the failures in t may have ended only because the workloads that had them paused.
+// It is like [Run.isOngoing], but counts their operations instead of the time.
+func (r *Run) endsWithTraffic(t checker.Tally) bool {
+	from, to := r.bucketStart(t.FirstStart), r.bucketEnd(t.LastStart)
+	var failed, during, after uint64
+	for _, g := range r.clients.groups {
+		if n := g.failedIn(from, to, ""); n > 0 {
+			failed += n
+			during += g.started(from, to)
+			after += g.started(to, r.cl.Span.To)
+		}
+	}
+	return t.Failed > 0 && after*failed < quietGaps*during
 }
 
 // excusedBy returns the outages that q leaves out. One that nothing can end is the state of the system from then on.
@@ -191,6 +207,9 @@ func (r *Run) describeOutages(f *result.Fault, faults []int, outages []outage) {
 		described := result.Outage{
 			Period: result.Period{FromS: seconds(o.from), ToS: seconds(o.to), Ongoing: o.ongoing},
 		}
+		if o.ongoing {
+			described.ToS = seconds(r.cl.Span.To)
+		}
 		if events := r.faultsAt(faults, o.from); events != nil {
 			described.Trigger = r.trigger(events...)
 		}
@@ -199,7 +218,7 @@ func (r *Run) describeOutages(f *result.Fault, faults []int, outages []outage) {
 		if recovered && o.to.Sub(o.from) == took {
 			f.Tail = r.tailOf(o)
 		}
-		begin, end := r.bucketStart(o.from), min(r.cl.Span.To, r.bucketStart(o.to).Add(r.cl.Span.Bucket))
+		begin, end := r.bucketStart(o.from), min(r.cl.Span.To, r.bucketEnd(o.to))
 		share := ratio(float64(o.to-o.from), float64(end-begin))
 		operations += float64(share * float64(r.clients.all.started(begin, end)))
 	}

@@ -42,6 +42,7 @@ type Run struct {
 	work       map[int][]Work // cached results of Work
 
 	Diagnostics []result.Diagnostic // what the metric "findings" counts; the caller sets it
+	Window      Window              // nil, except in the result of [Run.Within]
 
 	shardKeys [][]int // by workload; see keysPerShard
 }
@@ -78,7 +79,7 @@ func New(strategy string, cl *cluster.Cluster, all []Workload, workloadOf []int,
 		keys:       newKeyStats(cl, owners),
 		hot:        newHotspots(cl, nodes, owners, all),
 		timeline:   &timeline{cl},
-		queues:     newQueueStats(cl),
+		queues:     newQueueStats(cl, all, workloadOf),
 	}
 	r.projections = r.project()
 	return r

@@ -1,11 +1,13 @@
 package collect
 
 import (
+	"slices"
 	"time"
 
 	"hotslot/result"
 	"hotslot/sim"
 	"hotslot/sim/fault"
+	"hotslot/workloads"
 )
 
 // This file finds what the scenario describes and the run does not reach.
@@ -23,8 +25,9 @@ func (r *Run) unfinished() (all []result.Unfinished) {
 			all = append(all, result.Unfinished{Subject: result.Ref{Kind: kind, Name: name}, UntilS: until})
 		}
 	}
+	from := r.needsTrafficFrom()
 	for i, w := range r.clients.workloads {
-		add(result.WorkloadRef, w.Spec.Name, r.timeForWorkload(i))
+		add(result.WorkloadRef, w.Spec.Name, max(r.timeForWorkload(i), r.timeForOperation(i, from)))
 	}
 	for i, e := range r.cl.Config.Events {
 		if !e.IsRepeat {
@@ -32,6 +35,21 @@ func (r *Run) unfinished() (all []result.Unfinished) {
 		}
 	}
 	return all
+}
+
+// needsTrafficFrom returns the time from which each workload must have an operation. That is the start of the measured
+// interval, or the end of the last outage if the traffic has paused since then.
+func (r *Run) needsTrafficFrom() sim.Time {
+	outages := r.outages()
+	if len(outages) == 0 {
+		return r.cl.Span.From
+	}
+	last := outages[len(outages)-1]
+	end := r.bucketEnd(last.to)
+	if end < r.cl.Span.To && (last.ongoing || r.clients.all.started(end, r.cl.Span.To) == 0) {
+		return end
+	}
+	return r.cl.Span.From
 }
 
 // The following functions return the time that a run needs, in seconds since its start, or 0 if r is long enough.
@@ -73,6 +91,20 @@ func (r *Run) timeForWorkload(i int) (until float64) {
 	return until
 }
 
+// timeForOperation is for the first operation that workload i starts at its rate from the given time on, if any.
+func (r *Run) timeForOperation(i int, from sim.Time) float64 {
+	if r.clients.groups[i].started(from, r.cl.Span.To) > 0 {
+		return 0
+	}
+	arrivals := workloads.NewArrivals(*r.clients.workloads[i].Spec, r.cl.Config.Seed, i*workloads.MaxLoads)
+	for at := arrivals.Next(); at != sim.Never; at = arrivals.Next() {
+		if at >= r.cl.Span.To {
+			return r.timeToComplete(at, 0)
+		}
+	}
+	return 0
+}
+
 func (r *Run) timeForEvent(i int) float64 {
 	e, due := &r.cl.Config.Events[i], r.cl.Faults.DueTimes[i]
 	if due == sim.Never { // That its trigger never occurs is an outcome of the run, and may be what a strategy is for.
@@ -86,8 +118,27 @@ func (r *Run) timeForEvent(i int) float64 {
 		return r.timeToComplete(due, 0)
 	case g != nil && g.Ended == sim.Never:
 		return r.timeToComplete(g.Started, ratio(float64(g.Moved), float64(g.Slots)))
-	case e.For == 0 && e.Do.Has(fault.Partitions): // Unlike a crash, it may have no effect until the cluster notices.
-		return r.timeToObserve(due.Add(FailureTimeout(r.cl)))
+	case e.For == 0 && (e.Do.Has(fault.Partitions) || e.Do.Has(fault.Crashes|fault.Freezes) && r.reactsToTimers()):
+		return r.timeToObserve(r.noticedAt(due))
 	}
 	return r.timeToObserve(due.Add(e.For))
+}
+
+// noticedAt returns by when the loss of a node at the given time has taken effect. If an outage follows, its recovery
+// decides how long the run must be. Otherwise the cluster's timers must expire, which can take twice their length.
+func (r *Run) noticedAt(lost sim.Time) sim.Time {
+	if slices.ContainsFunc(r.outages(), func(o outage) bool { return o.to > lost }) {
+		return lost
+	}
+	timer := FailureTimeout(r.cl)
+	if n := &r.cl.Config.Node; n.MinReplicasToWrite > 0 {
+		timer = max(timer, n.MinReplicasMaxLag)
+	}
+	return lost.Add(2 * timer)
+}
+
+// reactsToTimers reports whether the loss of a node that serves nothing can still do harm once the cluster notices it.
+func (r *Run) reactsToTimers() bool {
+	followsAnother := func(e fault.Event) bool { return e.When.After != "" }
+	return r.cl.Config.Node.MinReplicasToWrite > 0 || slices.ContainsFunc(r.cl.Config.Events, followsAnother)
 }

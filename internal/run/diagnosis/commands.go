@@ -288,8 +288,7 @@ func isConnecting(w *work) bool {
 // rises reports whether the work that matches is at least twice as frequent in the busy periods as at
 // other times.
 func (t *thread) rises(match func(*work) bool) bool {
-	return total(t.inside, match, workCount)/t.timeIn() >= 2*total(t.outside, match, workCount)/
-		(t.measured().Seconds()-t.timeIn())
+	return total(t.inside, match, workCount)/t.timeIn() >= 2*total(t.outside, match, workCount)/(t.length-t.timeIn())
 }
 
 func detectSplitBatches(p *pass) {

@@ -68,7 +68,7 @@ const tailFactor, minTail = 20, 10_000
 // measureDelay decides which operations are too slow, and finds out where they wait.
 func (p *pass) measureDelay(slos []result.Condition) delay {
 	s := p.s
-	d := delay{scale: 1}
+	d := delay{scale: 1, scope: p.scope}
 	quantile := 0.99
 	usual := s.Latency.P50
 	for _, w := range s.Workloads { // A large burst can make up most of the operations.
@@ -85,7 +85,11 @@ func (p *pass) measureDelay(slos []result.Condition) delay {
 	case s.Latency.P999 >= tail:
 		d.severity, quantile = result.Minor, 0.999
 	}
-	d.decisive = float64((1 - quantile) * p.started())
+	started := p.started()
+	if p.Window != nil {
+		started = p.Exposed(p.scope, nil, nil)
+	}
+	d.decisive = float64((1 - quantile) * started)
 	worst := 0.0
 	for _, c := range p.missed {
 		if !c.Quantity.IsLatency() || p.hasNoLatency(c) {
@@ -99,7 +103,7 @@ func (p *pass) measureDelay(slos []result.Condition) delay {
 			d.workload = c.Quantity.Selector["workload"]
 			d.scope, d.decisive = c.Quantity, p.needed(c.Quantity)
 			quantile = slowestFrom(c.Quantity.Metric)
-			d.limit, d.tolerated = time.Duration(c.Low*1e3), float64(min(dominant, 1-quantile)*p.started())
+			d.limit, d.tolerated = time.Duration(c.Low*1e3), float64(min(dominant, 1-quantile)*started)
 		}
 	}
 	d.latencySLOs = slices.Clone(d.slos)
@@ -109,7 +113,7 @@ func (p *pass) measureDelay(slos []result.Condition) delay {
 		d.severity, d.slos = max(d.severity, result.Minor), append(d.slos, p.missedOn(errorMetrics...)...)
 	}
 	unserved := 0.0
-	if p.FallsBehind() {
+	if p.FallsBehind() && p.Window.Overlaps(p.cl.Span.To-1, p.cl.Span.To) {
 		const least = 0.005 // the smallest backlog that counts as an overload
 		unserved, failing = max(least, fraction(p.Backlog(), p.started())), result.Failing
 		d.slos = append(d.slos, p.missedOn(metric.Overloaded)...)
@@ -131,7 +135,7 @@ func (p *pass) measureDelay(slos []result.Condition) delay {
 	missesNoLatencySLO := worst == 0
 	isAboutTimeouts := timeouts.Failed > 0 && (failing == result.Failing || missesNoLatencySLO && len(d.slos) > 0)
 	if isAboutTimeouts || failing == result.Failing {
-		d.scope, d.decisive = result.Quantity{}, dropped
+		d.scope, d.decisive = p.scope, dropped
 	}
 	p.locate(&d, isAboutTimeouts)
 	return d
@@ -227,8 +231,9 @@ func isZero(d time.Duration) bool { return d == 0 }
 // complete.
 func (p *pass) coincides(from, to sim.Time) bool {
 	series, width := p.s.Series.P99, p.cl.Span.Bucket
-	first, last := int(from.Sub(0)/width), int((min(to, p.cl.Span.To).Sub(0)+2*p.delay.latency)/width)+1
-	if first >= len(series) {
+	end := min(to, p.cl.Span.To).Add(2 * p.delay.latency)
+	first, last := int(from.Sub(0)/width), int(end.Sub(0)/width)+1
+	if first >= len(series) || !p.Window.Overlaps(from, end) {
 		return false
 	}
 	last = min(last, len(series)-1)
@@ -267,7 +272,7 @@ var (
 
 // replyLimit returns the time after which clients give up on a reply, or 0 if they never do, and its setting.
 func (p *pass) replyLimit() (time.Duration, patch.Path) {
-	if c := &p.cl.Config.Client; c.Timeout == 0 {
+	if c := &p.cl.Config.Client; c.Timeout == 0 || 0 < c.Deadline && c.Deadline < c.Timeout {
 		return c.Deadline, "client.deadline"
 	}
 	return p.cl.Config.Client.Timeout, "client.timeout"

@@ -161,8 +161,10 @@ func (p *pass) tally(causes ...checker.Cause) tally {
 	amounts := make([]float64, len(all))
 	for i := range all {
 		for _, c := range causes {
-			t.Add(all[i][c])
-			amounts[i] += float64(all[i][c].Failed) + float64(all[i][c].Unavailable)
+			if f := all[i][c]; p.isDisrupted && (f.Failed == 0 || p.Window.Overlaps(f.FirstStart, f.LastStart)) {
+				t.Add(f)
+				amounts[i] += float64(f.Failed) + float64(f.Unavailable)
+			}
 		}
 	}
 	for i, amount := range amounts {
@@ -255,7 +257,7 @@ func (p *pass) outage(cause checker.Cause, traits fault.Traits) (outage, bool) {
 	o := outage{tally: p.tally(cause)}
 	for i, at := range p.cl.Timeline.StartTimes {
 		e := &p.cl.Config.Events[i]
-		if at == sim.Never || !e.Do.Has(traits) {
+		if at == sim.Never || !e.Do.Has(traits) || !p.isDisrupted {
 			continue
 		}
 		hit := slices.ContainsFunc(o.nodes, func(n result.Ref) bool {
@@ -277,6 +279,11 @@ func (p *pass) outage(cause checker.Cause, traits fault.Traits) (outage, bool) {
 				o.delay = max(0, 1-p.everyThread()) // A node that is down has no busy periods to claim the wait.
 			}
 		}
+	}
+	// If none of them acts in the window, the failures have outlasted them.
+	isOver := func(i int) bool { return !p.Window.Overlaps(p.cl.Timeline.StartTimes[i], p.endOf(i)) }
+	if acting := slices.DeleteFunc(slices.Clone(o.events), isOver); len(acting) > 0 {
+		o.events = acting
 	}
 	slices.SortStableFunc(o.events, func(a, b int) int {
 		return int(p.cl.Timeline.StartTimes[a] - p.cl.Timeline.StartTimes[b])
@@ -727,31 +734,18 @@ func (p *pass) findPromotions() (all []promotion) {
 			state[e.Node].last = e
 		case wire.EventManualFailover, wire.EventManualFailoverEnd:
 			state[e.Node].manual = e.Kind == wire.EventManualFailover
+		case wire.EventTryFailover:
+			state[e.About].unannounced = e.A != 0
 		case wire.EventBecamePrimary:
 			if e.About != slots.None && e.About != e.Node {
-				old, unannounced := &state[e.About], p.sentinelFailoverBefore(e.At)
-				manual := state[e.Node].manual || p.isRequested(e) || unannounced
-				all = append(all, promotion{e, old.last, old.wasDown, manual, partitions > 0, unannounced})
+				old := &state[e.About]
+				manual := state[e.Node].manual || old.unannounced
+				all = append(all, promotion{e, old.last, old.wasDown, manual, partitions > 0, old.unannounced})
 			}
 			state[e.Node].manual = false
 		}
 	}
 	return all
-}
-
-// isRequested reports whether a scenario event asked for the promotion e.
-func (p *pass) isRequested(e wire.Event) bool {
-	return p.eventOn(int(e.Node), fault.DoFailover, fault.DoTakeover) != nil
-}
-
-// sentinelFailoverBefore reports whether a scenario event asked a Sentinel for a failover before t.
-func (p *pass) sentinelFailoverBefore(t sim.Time) bool {
-	for i, at := range p.cl.Timeline.StartTimes {
-		if p.cl.Shape.Sentinels > 0 && p.cl.Config.Events[i].Do == fault.DoFailover && at <= t {
-			return true
-		}
-	}
-	return false
 }
 
 func detectFalseFailover(p *pass) {

@@ -1,6 +1,7 @@
 package diagnosis_test
 
 import (
+	"fmt"
 	"math"
 	"os"
 	"slices"
@@ -136,5 +137,26 @@ func TestBigKeyStartsAtOneMiB(t *testing.T) {
 		if got != want {
 			t.Errorf("a value of %s is reported as a big key: %t, want %t", size, got, want)
 		}
+	}
+}
+
+// With 24 batches per second, the consumers can take 20% more than arrives. With 6, they take 30% of it.
+func TestListGrowsOnlyIfItsConsumersFallBehind(t *testing.T) {
+	for seed := range tier.Pick(t, 3, 12) {
+		for rate, want := range map[string]bool{`"24/s"`: false, `"6/s"`: true} {
+			s := variant(t, "drained-list", "seed     = 2", fmt.Sprint("seed = ", seed), `"24/s"`, rate,
+				"20k/s", "2k/s", "1000", "100")
+			if got := s.Diagnostic(result.Info, "growing-collection") != nil; got != want {
+				t.Errorf("seed %d, %s batches: the list grows: %t, want %t", seed, rate, got, want)
+			}
+		}
+	}
+}
+
+func TestShorterOfTimeoutAndDeadlineIsNamed(t *testing.T) {
+	s := variant(t, "storm-after-stall", "\ntimeout = \"1s\"", "\ntimeout = \"5s\"\ndeadline = \"100ms\"",
+		`"20s"`, `"6s"`)
+	if got := s.Cause().Settings; len(got) == 0 || got[0].Path != "client.deadline" {
+		t.Errorf("%q names the settings %v, want client.deadline first", s.Cause().Message, got)
 	}
 }

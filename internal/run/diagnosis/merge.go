@@ -38,6 +38,28 @@ func Merge(runs [][]result.Diagnostic) (merged []result.Diagnostic) {
 	return merged
 }
 
+// addExplanations adds to all those diagnostics of a window that explain a missed SLO. If one of them
+// already explains another SLO, the more harmful version remains, with the SLOs of both.
+func addExplanations(all, window []result.Diagnostic) []result.Diagnostic {
+	for _, d := range window {
+		i := slices.IndexFunc(all, func(o result.Diagnostic) bool {
+			return o.Rule == d.Rule && slices.Equal(o.Subjects, d.Subjects)
+		})
+		switch {
+		case len(d.SLOs) == 0:
+		case i < 0:
+			all = append(all, d)
+		default:
+			slos := union(all[i].SLOs, d.SLOs)
+			if len(all[i].SLOs) == 0 || compareDiagnostics(d, all[i]) < 0 {
+				all[i] = d
+			}
+			all[i].SLOs = slos
+		}
+	}
+	return all
+}
+
 // mergeOne combines the occurrences of one diagnostic in some of the given number of runs.
 func mergeOne(all []result.Diagnostic, runs int) result.Diagnostic {
 	// Occurrences that do less harm than the worst one describe another situation.
@@ -113,20 +135,30 @@ func compareDiagnostics(a, b result.Diagnostic) int {
 // Conclude makes the diagnostics of s that explain a missed threshold of its SLO at least [result.Degraded].
 // A mean beyond the limit counts even if the seeds differ too much for the threshold to fail. Conclude drops a
 // diagnostic that occurred in at most half of the runs, unless it explains a miss or failed operations.
+//
+// If every missed threshold has a window, the diagnostics that explain them come first, however severe the others are.
 func Conclude(s *result.Strategy) {
-	isMet := func(expr string) bool {
-		return !slices.ContainsFunc(s.SLO.Thresholds, func(t result.Threshold) bool {
-			return t.Expr == expr && (t.Verdict == result.Fail || t.IsExceededBy(float64(t.Value)))
-		})
+	var missed []string
+	missesWholeRun := false
+	for _, t := range s.SLO.Thresholds {
+		if t.Verdict == result.Fail || t.IsExceededBy(float64(t.Value)) {
+			missed = append(missed, t.Expr)
+			missesWholeRun = missesWholeRun || !t.Quantity.HasWindow() && !t.Quantity.OutsideOutages
+		}
 	}
 	for i := range s.Diagnostics {
 		d := &s.Diagnostics[i]
-		d.SLOs = slices.DeleteFunc(d.SLOs, isMet)
+		d.SLOs = slices.DeleteFunc(d.SLOs, func(expr string) bool { return !slices.Contains(missed, expr) })
 		if len(d.SLOs) > 0 {
 			d.Severity = max(d.Severity, result.Degraded)
 		}
 	}
 	sortDiagnostics(s.Diagnostics)
+	if !missesWholeRun {
+		slices.SortStableFunc(s.Diagnostics, func(a, b result.Diagnostic) int {
+			return compareBools(len(a.SLOs) == 0, len(b.SLOs) == 0)
+		})
+	}
 	s.Diagnostics = slices.DeleteFunc(s.Diagnostics, func(d result.Diagnostic) bool {
 		return 2*d.Seeds <= s.Seeds && len(d.SLOs) == 0 && d.Severity < result.Failing
 	})

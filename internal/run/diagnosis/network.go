@@ -69,6 +69,7 @@ const nearlySaturated = saturated - slight/2
 func (p *pass) saturationOf(series []float64) (s saturation) {
 	width := p.cl.Span.To.Sub(0) / time.Duration(len(series))
 	first := min(int((p.cl.Span.From.Sub(0)+width-1)/width), len(series)-1)
+	series = p.withoutUnrelatedPeaks(series, width)
 	var all, peaks, steps float64
 	var streak time.Duration
 	for i := first; i < len(series); i++ {
@@ -97,6 +98,22 @@ func (p *pass) saturationOf(series []float64) (s saturation) {
 		s.utilization = min(1, peaks/steps)
 	}
 	return s
+}
+
+// withoutUnrelatedPeaks returns a series in which each run of saturated steps is 0 unless it reaches into the window.
+func (p *pass) withoutUnrelatedPeaks(series []float64, width time.Duration) []float64 {
+	series = slices.Clone(series)
+	for first := 0; first < len(series); {
+		end := first
+		for end < len(series) && series[end] >= saturated {
+			end++
+		}
+		if !p.Window.Overlaps(sim.Time(first)*sim.Time(width), sim.Time(end)*sim.Time(width)-1) {
+			clear(series[first:end])
+		}
+		first = end + 1
+	}
+	return series
 }
 
 // state says how busy the resource is.
@@ -172,9 +189,9 @@ func (p *pass) traffic(l collect.Link, period result.Period) (all []work, larges
 		if l.Host.Kind == result.ClientRef || l.Host.ID == i {
 			all = append(all, matching(p.Work(i), func(w *work) bool {
 				at := w.At.Sub(0).Seconds() // the backlog of a period may have been executed before it
-				return w.IsCommand && (l.Host.Kind != result.ClientRef || int(w.Process) == l.Host.ID) &&
-					(period.ToS == 0 || at <= period.ToS) &&
-					at >= period.FromS-p.cl.Span.Bucket.Seconds()
+				isInTime := period.ToS == 0 && p.isInWindow(w) ||
+					period.FromS-p.cl.Span.Bucket.Seconds() <= at && at <= period.ToS
+				return w.IsCommand && (l.Host.Kind != result.ClientRef || int(w.Process) == l.Host.ID) && isInTime
 			})...)
 		}
 	}
@@ -278,8 +295,11 @@ func detectSlowNetwork(p *pass) {
 
 // endOf returns when scenario event i, which has begun, is undone, or the end of the run.
 func (p *pass) endOf(i int) sim.Time {
-	if e := &p.cl.Config.Events[i]; e.For > 0 {
-		return p.cl.Timeline.StartTimes[i].Add(e.For)
+	switch e, at := &p.cl.Config.Events[i], p.cl.Timeline.StartTimes[i]; {
+	case e.For > 0:
+		return at.Add(e.For)
+	case e.Do.Has(fault.Blocks):
+		return at.Add(e.Duration)
 	}
 	return p.cl.Span.To
 }

@@ -67,7 +67,7 @@ func (p *pass) waitInPauses(i int, least float64) (sum float64) {
 	}
 	if n.Utilization < saturated {
 		for _, b := range p.cl.Nodes[i].Usage().BusyPeriods() {
-			if p.isPause(i, b) {
+			if p.isPause(i, b) && p.Window.Overlaps(b.From, b.To) {
 				sum += waitAfter(b.LongestPause, max(float64(b.Commands), n.Commands*b.Length().Seconds()))
 			}
 		}

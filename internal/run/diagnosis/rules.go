@@ -88,9 +88,8 @@ func Indicator(name result.Rule) (id metric.ID, ok bool) {
 
 // Thresholds that several rules share.
 const (
-	// saturated is the utilization at which an M/M/1 queue's response time is ten times its service
-	// time, and loaded the one at which it is twice that time.
-	saturated, loaded = 0.9, 0.5
+	saturated = result.HighUtilization
+	loaded    = 0.5 // the utilization at which an M/M/1 queue's response time is twice its service time
 
 	dominant    = 0.5     // the share outweighs all others together
 	significant = 1.0 / 3 // removing this share gives a saturated resource enough headroom
@@ -101,13 +100,17 @@ const (
 	minOutage    = 1.0   // shortest outage that is a problem, in seconds
 )
 
-// A pass holds one run, and what the rules have found in it so far.
+// A pass holds one run, and what the rules have found in it so far. There is one pass for the whole run, and one for
+// each window in which an SLO is missed. The latter leaves out what cannot have affected that window's operations.
 type pass struct {
 	*collect.Run
 	cl *cluster.Cluster
 	s  *result.Strategy
 
-	missed     []result.Condition // the SLOs that the run violates
+	scope       result.Quantity // covers the operations of all workloads in the window
+	isDisrupted bool            // see [collect.Run.IsDisrupted]
+
+	missed     []result.Condition // the SLOs with that window that the run violates
 	fanOut     []float64          // by workload, the commands per operation
 	promotions []promotion
 	delay      delay
@@ -148,14 +151,41 @@ type finding struct {
 // s.Diagnostics and s.Accounting. Pass the diagnostics to [Merge] before using them, even if there is
 // only one run. The slos argument lists the strategy's SLOs, which must be fixed limits.
 func Detect(run *collect.Run, s *result.Strategy, slos []result.Condition) {
-	p := &pass{Run: run, cl: run.Cluster(), s: s}
+	scopes := []result.Quantity{{}} // the whole run, followed by the windows of the missed SLOs
+	missed := [][]result.Condition{nil}
 	for _, c := range slos {
-		if _, _, separate := run.NeedsSeparateRun(c.Quantity); !separate {
-			if c.IsExceededBy(run.Value(c.Quantity)) {
-				p.missed = append(p.missed, c)
-			}
+		if _, _, separate := run.NeedsSeparateRun(c.Quantity); separate || !c.IsExceededBy(run.Value(c.Quantity)) {
+			continue
+		}
+		scope := result.Quantity{Window: c.Quantity.Window, OutsideOutages: c.Quantity.OutsideOutages}
+		i := slices.IndexFunc(scopes, scope.Equal)
+		if i < 0 {
+			i = len(scopes)
+			scopes, missed = append(scopes, scope), append(missed, nil)
+		}
+		missed[i] = append(missed[i], c)
+	}
+	whole := examine(run, s, slos, scopes[0], missed[0])
+	s.Diagnostics = whole.diagnostics()
+	profiled := whole
+	for i := 1; i < len(scopes); i++ {
+		p := examine(run, s, slos, scopes[i], missed[i])
+		s.Diagnostics = addExplanations(s.Diagnostics, p.diagnostics())
+		if !profiled.delay.matters() {
+			profiled = p
 		}
 	}
+	sortDiagnostics(s.Diagnostics)
+	run.Diagnostics = s.Diagnostics
+	s.Accounting.Profile, s.Accounting.Failures = profiled.threads[0].profile(), whole.failureCounts()
+}
+
+// examine applies all rules to the part of a run that scope covers, in which it misses the given SLOs.
+func examine(
+	run *collect.Run, s *result.Strategy, slos []result.Condition, scope result.Quantity, missed []result.Condition,
+) *pass {
+	p := &pass{Run: run.Within(scope), cl: run.Cluster(), s: s, scope: scope, missed: missed}
+	p.isDisrupted = p.IsDisrupted()
 	for i := range run.Workloads() {
 		p.fanOut = append(p.fanOut, run.FanOut(i))
 	}
@@ -171,12 +201,16 @@ func Detect(run *collect.Run, s *result.Strategy, slos []result.Condition) {
 	p.coverLoss()
 	p.coverSLOs()
 	p.linkSymptoms()
+	return p
+}
+
+// diagnostics returns the findings of p in order.
+func (p *pass) diagnostics() (all []result.Diagnostic) {
 	for _, f := range p.found {
-		s.Diagnostics = append(s.Diagnostics, f.add(f.threads > 1, "%s", others(f.threads-1)).Diagnostic)
+		all = append(all, f.add(f.threads > 1, "%s", others(f.threads-1)).Diagnostic)
 	}
-	sortDiagnostics(s.Diagnostics)
-	run.Diagnostics = s.Diagnostics
-	s.Accounting.Profile, s.Accounting.Failures = p.threads[0].profile(), p.failureCounts()
+	sortDiagnostics(all)
+	return all
 }
 
 // report adds a finding of the running rule. The format and its arguments are as for [say].
@@ -280,7 +314,8 @@ func (p *pass) coverSLOs() {
 		if len(owners) == 1 {
 			p.rule = owners[0]
 		} else if c.Quantity.Topic == metric.AboutThroughput {
-			continue // The bottleneck is a better explanation than the value.
+			p.blameBottleneck(c) // That is a better explanation than the value.
+			continue
 		}
 		info := c.Quantity.Metric.Info()
 		value := "never reached"
@@ -289,6 +324,17 @@ func (p *pass) coverSLOs() {
 		}
 		f := p.report(result.Info, nil, "%s (%s) is %s", c.Quantity, info.Description, value)
 		f.setting(p.rule.Setting.Path != "", p.rule.Setting.Path, "%s", p.rule.Setting.Message).SLOs = []string{c.Expr}
+	}
+}
+
+// blameBottleneck makes the most harmful finding explain c, if clients can notice it.
+func (p *pass) blameBottleneck(c result.Condition) {
+	if len(p.found) == 0 {
+		return
+	}
+	f := slices.MinFunc(p.found, func(a, b *finding) int { return compareDiagnostics(a.Diagnostic, b.Diagnostic) })
+	if f.Severity >= result.Minor {
+		f.SLOs = append(f.SLOs, c.Expr)
 	}
 }
 

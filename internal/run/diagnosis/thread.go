@@ -34,6 +34,7 @@ type thread struct {
 
 	inside, outside []work  // the work that was sampled during the periods, and at other times
 	busy            float64 // utilization during the periods
+	length          float64 // seconds that those samples cover together
 
 	caught    float64 // estimated number of operations that the long busy periods delay
 	waiting   float64 // the same, with each operation weighted by the length of its period
@@ -103,10 +104,8 @@ func (p *pass) findThreads() (all []*thread) {
 // delaysHandshakes reports whether t sets up connections during a long busy period. A pool opens new connections when
 // its others get no reply, and an operation that waits for one of them does so in the client.
 func (t *thread) delaysHandshakes() bool {
-	return t.periods != nil && slices.ContainsFunc(t.Work(t.node), func(w work) bool {
-		includes := func(b serverstats.BusyPeriod) bool { return b.From <= w.At && w.At <= b.To }
-		return isConnecting(&w) && slices.ContainsFunc(t.periods, includes)
-	})
+	return t.periods != nil &&
+		slices.ContainsFunc(t.Work(t.node), func(w work) bool { return isConnecting(&w) && includes(t.periods, w.At) })
 }
 
 // threadsWithPeriods returns a thread for each node, and the number of operations that are caught in
@@ -117,7 +116,7 @@ func (p *pass) threadsWithPeriods(long time.Duration) (all []*thread, caught flo
 		if p.delay.matters() {
 			t.periods = p.longPeriods(i, long)
 			io := slices.DeleteFunc(p.cl.Nodes[i].Usage().IOThreadBusyPeriods(), func(b serverstats.BusyPeriod) bool {
-				return b.Length() < long
+				return !p.canDelay(b, long)
 			})
 			// Saturated I/O threads hold up clients while the main thread has time to spare, so its own periods miss
 			// the delay.
@@ -164,8 +163,15 @@ func (p *pass) threadsWithPeriods(long time.Duration) (all []*thread, caught flo
 // those that are due to [pauses], and those of a replica that no client is waiting for, as while it loads its data.
 func (p *pass) longPeriods(i int, least time.Duration) []serverstats.BusyPeriod {
 	return slices.DeleteFunc(p.cl.Nodes[i].Usage().BusyPeriods(), func(b serverstats.BusyPeriod) bool {
-		return b.Length() < least || p.isPause(i, b) || b.Commands == 0 && !p.writesWait() && !p.isPrimaryAt(i, b.From)
+		return !p.canDelay(b, least) || p.isPause(i, b) ||
+			b.Commands == 0 && !p.writesWait() && !p.isPrimaryAt(i, b.From)
 	})
+}
+
+// canDelay reports whether an operation that starts in the window can wait for the given time in b. The period may
+// begin earlier, so it includes the cause of a backlog that reaches into the window.
+func (p *pass) canDelay(b serverstats.BusyPeriod, wait time.Duration) bool {
+	return b.Length() >= wait && p.Window.Overlaps(b.From, b.To.Add(-wait))
 }
 
 // isPrimaryAt reports whether node i is a primary at the given time.
@@ -210,17 +216,20 @@ func lengthOf(periods []serverstats.BusyPeriod) (seconds float64) {
 
 // load reads the node's samples, and decides which part of the run to profile.
 func (t *thread) load() {
-	all, whole := t.Work(t.node), t.measured().Seconds()
+	// The long busy periods outside the window are neither suspects nor part of the usual level.
+	unrelated := slices.DeleteFunc(t.usage(t.node).BusyPeriods(), func(b serverstats.BusyPeriod) bool {
+		return b.Length() < t.delay.long() || t.canDelay(b, t.delay.long()) || includes(t.periods, b.From)
+	})
+	all := matching(t.Work(t.node), func(w *work) bool { return !includes(unrelated, w.At) })
+	whole := t.measured().Seconds() - lengthOf(unrelated)
+	t.length = whole
 	// Periods that fill nearly the whole run leave no usual level to compare them with.
 	if len(t.periods) > 0 && t.timeIn() < (1-slight)*whole {
 		if most := t.longestPeriod(); most.Length().Seconds() >= (1-notable)*t.timeIn() {
 			t.periods = []serverstats.BusyPeriod{most}
 		}
 		for _, w := range all {
-			i, _ := slices.BinarySearchFunc(t.periods, w.At, func(b serverstats.BusyPeriod, at sim.Time) int {
-				return cmp.Compare(b.To, at)
-			})
-			if i < len(t.periods) && t.periods[i].From <= w.At {
+			if includes(t.periods, w.At) {
 				t.inside = append(t.inside, w)
 			} else {
 				t.outside = append(t.outside, w)
@@ -235,7 +244,9 @@ func (t *thread) load() {
 		kindSetsApart := func(kind group[serverstats.Category]) bool {
 			return t.setsApart(func(w *work) bool { return w.Sample.Category == kind.id && t.isUnusual(w) })
 		}
-		t.episodic = t.setsApart(t.isUnusual) || slices.ContainsFunc(kinds, kindSetsApart) ||
+		// Background work can also be the only work of a quiet node, and then only its long pieces do.
+		blocks := func(w *work) bool { return !w.IsCommand && w.Took >= t.delay.long() }
+		t.episodic = t.setsApart(t.isUnusual) || t.setsApart(blocks) || slices.ContainsFunc(kinds, kindSetsApart) ||
 			t.weigh(t.isBursty) >= significant && t.rises(t.isBursty)
 		// Otherwise the periods are chance, unless one of them is too long for that.
 		rest := total(t.outside, anyWork, workTime) / (whole - t.timeIn())
@@ -244,7 +255,18 @@ func (t *thread) load() {
 			return
 		}
 	}
-	t.inside, t.outside, t.periods = all, nil, nil
+	t.inside, t.outside, t.periods = matching(all, t.isInWindow), nil, nil
+	t.busy = t.Utilization(t.node)
+}
+
+func (p *pass) isInWindow(w *work) bool { return p.Window.Overlaps(w.End.Add(-w.Took), w.End) }
+
+// includes reports whether one of the periods, which must be in order of time, includes the given time.
+func includes(periods []serverstats.BusyPeriod, at sim.Time) bool {
+	i, _ := slices.BinarySearchFunc(periods, at, func(b serverstats.BusyPeriod, at sim.Time) int {
+		return cmp.Compare(b.To, at)
+	})
+	return i < len(periods) && periods[i].From <= at
 }
 
 // discountSockets makes the work in the periods add up to no more than their length. Commands that have
@@ -406,7 +428,7 @@ func (t *thread) weigh(match func(*work) bool) float64 {
 	}
 	in := t.timeIn()
 	excess := func(match func(*work) bool) float64 {
-		return total(t.inside, match, workTime)/in - total(t.outside, match, workTime)/(t.measured().Seconds()-in)
+		return total(t.inside, match, workTime)/in - total(t.outside, match, workTime)/(t.length-in)
 	}
 	return fraction(excess(match), excess(anyWork))
 }

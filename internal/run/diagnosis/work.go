@@ -154,9 +154,15 @@ func (t *thread) slowDeletion(c serverstats.Category) (key wire.Key, ok bool) {
 }
 
 // eventOn returns the longest scenario event with one of the given actions that hit a node or its
-// primary, or nil. A repeat has the name of its original.
+// primary, or nil. It must act in the window, or in a busy period that reaches into it. A repeat has the name of its
+// original.
 func (p *pass) eventOn(node int, actions ...fault.Do) (found *fault.Event) {
+	periods := p.longPeriods(node, p.delay.long())
 	for i, targets := range p.cl.Timeline.Targets {
+		at := p.cl.Timeline.StartTimes[i]
+		if at == sim.Never || !p.Window.Overlaps(at, p.endOf(i)) && !includes(periods, at) {
+			continue
+		}
 		e, direct := p.cl.Config.Events[i], slices.Contains(targets, node)
 		isFirstOnPrimary := found == nil && slices.Contains(targets, p.primaryOf(node))
 		isLongestOnNode := direct && (found == nil || e.Duration > found.Duration)
@@ -400,9 +406,10 @@ func detectRetryStorm(t *thread) {
 	if !f.independent {
 		t.claimed = claimed // A symptom must not keep the fallback rules from naming the load behind it.
 	}
+	limit, _ := t.replyLimit()
 	f.setting(true, "client.retries",
 		"clients retry up to %s (client.retries), with a timeout of %s and a backoff of %s",
-		count("retries", c.Retries, "time"), cmp.Or(c.Timeout, c.Deadline), c.RetryBackoff).
+		count("retries", c.Retries, "time"), limit, c.RetryBackoff).
 		also(true, "client.retry_backoff")
 	describeStorm(t, f)
 	if f.independent && f.Trigger != "" && !t.episodic {
@@ -560,6 +567,7 @@ func detectSlowMigration(p *pass) {
 	f := p.report(result.Info, refs(eventRef(m.Event)), "event %s takes %s to move %s with %s", m.Event,
 		duration("duration", micros(p.durationOf(m))), count("slots", m.Moved, "slot"), size("bytes", float64(m.Bytes)))
 	f.SLOs = p.missedOn(p.rule.Metrics...)
+	f.add(m.Ended == sim.Never, ", and has not finished")
 	for _, e := range p.cl.Config.Events {
 		f.add(e.Name == m.Event && !e.Tool.Atomic, ": it makes %s, for %s and up to %s at a time",
 			count("round_trips", trips, "round trip"), count("parallel", max(1, e.Pace.Parallel), "slot"),

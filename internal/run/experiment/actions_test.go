@@ -7,7 +7,7 @@ import (
 )
 
 // Omitting a fault does not solve the problem that it causes, whereas omitting an operation is a strategy.
-func TestOmittedFaultIsATradeOff(t *testing.T) {
+func TestOmittedFaultIsAnotherQuestion(t *testing.T) {
 	file, err := os.ReadFile("testdata/fault-removed.toml")
 	if err != nil {
 		t.Fatal(err)
@@ -25,8 +25,9 @@ func TestOmittedFaultIsATradeOff(t *testing.T) {
 		if got := r.Strategies[0].Accounting.Events[0].Trigger.IsFault; got != isFault {
 			t.Errorf("%s: IsFault = %v, want %v", action, got, isFault)
 		}
-		if got := r.Strategies[1].SkipsWork(); got != isFault {
-			t.Errorf("%s: without the event, SkipsWork() = %t", action, got)
+		mustHappen := isFault || strings.Contains(action, "move-slots")
+		if got := r.Strategies[1].OtherQuestion; (got != nil) != mustHappen {
+			t.Errorf("%s: without the event, OtherQuestion = %v", action, got)
 		}
 	}
 }

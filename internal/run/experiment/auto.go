@@ -8,6 +8,7 @@ import (
 	"slices"
 
 	"hotslot/internal/metric"
+	"hotslot/internal/run/compare"
 	"hotslot/internal/scenario"
 	"hotslot/result"
 )
@@ -44,11 +45,11 @@ func (e *experiment) runSeeds(ctx context.Context) (overrun, err error) {
 
 // estimator returns the estimator that is valid for the way the number of seeds is
 // chosen.
-func (e *experiment) estimator() estimator {
+func (e *experiment) estimator() compare.Estimator {
 	if e.scenario.AutoSeeds {
-		return AnytimeMean
+		return compare.AnytimeMean
 	}
-	return StudentMean
+	return compare.StudentMean
 }
 
 // negligibleDifference is the relative difference from the baseline that is too small to matter.

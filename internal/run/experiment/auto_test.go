@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"hotslot/internal/run/compare"
 	"hotslot/internal/scenario"
 	"hotslot/internal/testutil/tier"
 	"hotslot/result"
@@ -16,7 +17,7 @@ import (
 func TestAnytimeMeanFalsePositiveRate(t *testing.T) {
 	tier.Slow(t)
 	const experiments = 4000
-	false95 := func(mean estimator) float64 {
+	false95 := func(mean compare.Estimator) float64 {
 		random, found := rand.New(rand.NewPCG(1, 2)), 0
 		for range experiments {
 			var x []float64
@@ -32,10 +33,10 @@ func TestAnytimeMeanFalsePositiveRate(t *testing.T) {
 		}
 		return float64(found) / experiments
 	}
-	if share := false95(AnytimeMean); share > 0.05 || share < 0.005 {
+	if share := false95(compare.AnytimeMean); share > 0.05 || share < 0.005 {
 		t.Errorf("%.1f%% of the experiments find a difference", 100*share)
 	}
-	if share := false95(StudentMean); share < 0.1 {
+	if share := false95(compare.StudentMean); share < 0.1 {
 		t.Errorf("intervals for a fixed number find one in %.1f%%", 100*share)
 	}
 }

@@ -8,13 +8,14 @@ import (
 	"strings"
 
 	"hotslot/internal/run/collect"
+	"hotslot/internal/run/compare"
 	"hotslot/internal/run/diagnosis"
 	"hotslot/result"
 )
 
 // average combines one strategy's runs into a single outcome. The "seeds" struct tags
 // in package result say how each field is combined.
-func average(mean estimator, samples []*sample) (s result.Strategy) {
+func average(mean compare.Estimator, samples []*sample) (s result.Strategy) {
 	if len(samples) == 0 {
 		return s
 	}
@@ -46,7 +47,7 @@ func average(mean estimator, samples []*sample) (s result.Strategy) {
 
 // combineAccounting replaces the parts of a that cannot be averaged over all runs. Only some
 // runs may have a problem, and the evidence must come from those.
-func combineAccounting(mean estimator, a *result.Accounting, samples []*sample) {
+func combineAccounting(mean compare.Estimator, a *result.Accounting, samples []*sample) {
 	worst := slices.MaxFunc(samples, func(x, y *sample) int {
 		return cmp.Or(cmp.Compare(x.Errors.Rate, y.Errors.Rate), x.OverloadedSeeds-y.OverloadedSeeds)
 	})
@@ -82,7 +83,7 @@ func combineMarks(samples []*sample, first []result.Mark) []result.Mark {
 // combine combines one field across seeds according to rule, its "seeds" tag. There may
 // be fewer values than seeds, for example if a command was called in only some runs.
 // Missing values count as 0.
-func combine(mean estimator, values []reflect.Value, seeds int, rule string) reflect.Value {
+func combine(mean compare.Estimator, values []reflect.Value, seeds int, rule string) reflect.Value {
 	first := values[0]
 	out := reflect.New(first.Type()).Elem()
 	out.Set(first)
@@ -145,7 +146,7 @@ func averageNonzero(values []reflect.Value) []float64 {
 
 // combineKind is the default rule of combine. It averages floating-point numbers and
 // recurses into composite values. For other kinds, out keeps the first seed's value.
-func combineKind(mean estimator, out reflect.Value, values []reflect.Value, seeds int) {
+func combineKind(mean compare.Estimator, out reflect.Value, values []reflect.Value, seeds int) {
 	parts := func(of func(reflect.Value) reflect.Value) (all []reflect.Value) {
 		for _, v := range values {
 			if part := of(v); part.IsValid() {
@@ -215,7 +216,7 @@ func averageSeries(series []float64, values []reflect.Value, seeds int) {
 
 // combineBy merges lists, combining the entries that have the same value in the field
 // named key.
-func combineBy(mean estimator, values []reflect.Value, seeds int, key string) reflect.Value {
+func combineBy(mean compare.Estimator, values []reflect.Value, seeds int, key string) reflect.Value {
 	var names []any
 	entries := map[any][]reflect.Value{}
 	for _, list := range values {
@@ -249,7 +250,7 @@ func averageNode(n *result.Node, i int, samples []*sample) {
 			}
 		}
 	}
-	n.KeyShare = StudentMean(shares).Mean
+	n.KeyShare = compare.StudentMean(shares).Mean
 	slices.SortStableFunc(n.Calls, func(x, y result.Call) int {
 		return cmp.Or(cmp.Compare(y.CPU, x.CPU), cmp.Compare(x.Command, y.Command))
 	})

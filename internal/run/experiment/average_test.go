@@ -5,6 +5,7 @@ import (
 	"reflect"
 	"testing"
 
+	"hotslot/internal/run/compare"
 	"hotslot/result"
 )
 
@@ -20,7 +21,7 @@ func TestAverage(t *testing.T) {
 	}
 	other := one(30, math.Inf(1), result.Call{Command: "GET", CPU: 0.2, Longest: 9, LongestKey: "b"})
 	other.Nodes[0].HottestKey, other.Errors.Kinds, other.Migrations = "b", map[string]float64{"MOVED": 4}, nil
-	s := average(StudentMean,
+	s := average(compare.StudentMean,
 		[]*sample{one(10, 7, result.Call{Command: "SET", CPU: 0.6, Longest: 5, LongestKey: "a"}), other})
 
 	if s.Throughput.Mean != 20 || s.Throughput.N != 2 || !(s.Throughput.Low < 10) || s.Seeds != 2 || !s.Overloaded {

@@ -78,6 +78,35 @@ workload.banner = { kind = "keys", keys = "banner", value_size = "1MB", read_fro
 	}
 }
 
+// The node serves about 1,000 ops/s.
+func TestOverloadAfterALateStep(t *testing.T) {
+	for rate, want := range map[string]bool{"850/s": false, "1040/s": true} {
+		s := runFor(t, "", `
+cluster.primaries = 1
+node.costs = { profile = "round-100k", speed = 0.01 }
+workload.w = { kind = "keys", keys = "k", rate = "500/s", steps = [{ at = "100s", rate = "`+rate+`" }] }
+`).Strategies[0]
+		if s.Overloaded != want {
+			t.Errorf("%s: overloaded = %v, want %v", rate, s.Overloaded, want)
+		}
+	}
+}
+
+// Ten consumers take 100 jobs per second. The backlog grows too slowly for the run to show it.
+func TestConsumersMustKeepUp(t *testing.T) {
+	const queue = `kind = "queue", keys = "q", consumers = 10, processing_time = "100ms", `
+	for workloads, want := range map[string]bool{
+		`a = { ` + queue + `rate = "102/s" }`:                                              true,
+		`a = { ` + queue + `rate = "90/s" }`:                                               false,
+		`a = { ` + queue + `rate = "102/s", steps = [{ at = "2s", rate = "50/s" }] }`:      false,
+		`a = { ` + queue + `rate = "150/s" }` + "\n" + `b = { ` + queue + `rate = "5/s" }`: false,
+	} {
+		if s := runFor(t, "5s", "[workload]\n"+workloads).Strategies[0]; s.Overloaded != want {
+			t.Errorf("%s: overloaded = %v, want %v", workloads, s.Overloaded, want)
+		}
+	}
+}
+
 func TestRunThatEndsInABurstIsNotOverloaded(t *testing.T) {
 	for _, duration := range []string{"3050ms", "3100ms", "3500ms"} {
 		s := runFor(t, duration, `
@@ -134,6 +163,47 @@ workload.app = { kind = "keys", keys = "{a}%d", count = 100, rate = "100/s" }
 	}
 }
 
+func TestRunWaitsForARareWorkload(t *testing.T) {
+	const text = `slo = ["p99{workload: app} < 100ms"]
+cluster.primaries = 1
+workload.app    = { kind = "keys", keys = "k", rate = "10/s" }
+workload.report = { kind = "keys", keys = "r", rate = "0.02/s", mix = { eval = 1 }, script_time = "4s" }`
+	short := runFor(t, "2s", text)
+	if slo := short.Strategies[0].SLO; slo.Verdict != result.Inconclusive {
+		t.Fatalf("got %+v, want an inconclusive run", slo)
+	}
+	for _, duration := range []string{short.NeededDuration().String(), ""} {
+		if s := runFor(t, duration, text).Strategies[0]; s.SLO.Verdict != result.Fail || s.Overloaded {
+			t.Errorf("with the duration %q: got %+v, want a miss without an overload", duration, s.SLO)
+		}
+	}
+}
+
+// The failover takes about 3 s. Clients that do not refresh their slot map never recover.
+func TestPauseShowsNoRecovery(t *testing.T) {
+	const pause, stop = `on_off = { on = "2s", off = "20s" }`, `steps = [{ at = "2s", rate = "0/s" }]`
+	for _, test := range []struct {
+		duration, load, killAt string
+		refreshes              bool
+		want                   result.Verdict
+	}{
+		{"15s", pause, "1s", false, result.Inconclusive},
+		{"", pause, "1s", false, result.Fail},
+		{"", pause, "3s", false, result.Fail},
+		{"", stop, "1s", false, result.Inconclusive},
+		{"", `on_off = { on = "8s", off = "20s" }`, "1s", true, result.Pass},
+	} {
+		s := runFor(t, test.duration, fmt.Sprintf(`slo = ["recovery_time < 10s"]
+cluster    = { primaries = 3, replicas = 1, node_timeout = "2s" }
+client     = { refresh_on_error = %v }
+workload.w = { kind = "keys", keys = "k:%%d", count = 100, rate = "100/s", %s }
+event.kill = { at = %q, do = "kill", node = "primary 0" }`, test.refreshes, test.load, test.killAt)).Strategies[0]
+		if s.SLO.Verdict != test.want {
+			t.Errorf("%+v: got %+v", test, s.SLO)
+		}
+	}
+}
+
 func TestOutageThatNothingCanEndIsAMissAtOnce(t *testing.T) {
 	for lasts, want := range map[string]result.Verdict{"": result.Fail, `, for = "20s"`: result.Inconclusive} {
 		s := runFor(t, "2s", `workload.w = { kind = "keys", keys = "k:%d", count = 100, rate = "100/s" }
@@ -153,6 +223,33 @@ event.e = { at = "2s", do = "kill", node = "replica 0.0" }`).Strategies[0]
 	}
 }
 
+// Each fault does no harm until a timer expires. The short run ends before that.
+func TestRunWaitsForTheClusterToNoticeAFault(t *testing.T) {
+	const head = `
+cluster    = { primaries = 3, replicas = 1, node_timeout = "3s" }
+workload.w = { kind = "keys", keys = "k:%d", count = 100, rate = "100/s", mix = { set = 1 } }
+`
+	const crash = `event.e = { at = "1s", do = "crash-host", node = "replica 0.0" }` + "\n"
+	for name, test := range map[string]struct {
+		short, rest string
+		want        result.Verdict
+	}{
+		"too few replicas": {"8s", crash + `node.min_replicas_to_write = 1`, result.Fail},
+		"later event":      {"2s", crash + `event.f = {after = "fail", do = "kill", node = "primary 0"}`, result.Fail},
+		"split brain":      {"3200ms", `event.e = { at = "1s", do = "partition", node = "primary 0" }`, result.Fail},
+	} {
+		short := runFor(t, test.short, head+test.rest)
+		if slo := short.Strategies[0].SLO; slo.Verdict != result.Inconclusive {
+			t.Errorf("%s: the short run's verdict is %v, want inconclusive", name, slo.Verdict)
+			continue
+		}
+		long := runFor(t, short.NeededDuration().String(), head+test.rest)
+		if got := long.Strategies[0].SLO.Verdict; got != test.want {
+			t.Errorf("%s: got %v after %v, want %v", name, got, short.NeededDuration(), test.want)
+		}
+	}
+}
+
 func TestDefaultDurationHasALimit(t *testing.T) {
 	r := runFor(t, "", `
 workload.w = { kind = "keys", keys = "k", rate = "1k/s", steps = [{ at = "24h", rate = "2k/s" }] }`)
@@ -168,6 +265,26 @@ event.a    = { at = "never", do = "kill", node = "primary 0" }
 event.b    = { after = "a", do = "restart", node = "primary 0" }`).Strategies[0]
 	if !s.SLO.IsMet() {
 		t.Errorf("got %+v, want a pass", s.SLO)
+	}
+}
+
+// The migration takes several seconds.
+func TestUnfinishedMigrationIsALowerBound(t *testing.T) {
+	for _, test := range []struct {
+		duration, at, limit string
+		want                result.Verdict
+	}{
+		{"1s", "1s", "60s", result.Inconclusive},
+		{"1s", "1h", "60s", result.Inconclusive},
+		{"1s", "1s", "100ms", result.Fail},
+		{"", "9s", "60s", result.Pass},
+	} {
+		s := runFor(t, test.duration, fmt.Sprintf(`slo = ["migration.duration < %s"]
+workload.w = { kind = "keys", keys = "k:%%d", count = 100, rate = "100/s" }
+event.e    = { at = %q, do = "move-slots", slots = "0-2999", node = "primary 1" }`, test.limit, test.at)).Strategies[0]
+		if s.SLO.Verdict != test.want {
+			t.Errorf("%+v: got %+v", test, s.SLO)
+		}
 	}
 }
 

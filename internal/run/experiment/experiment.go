@@ -28,6 +28,7 @@ import (
 	"hotslot/internal/run/playback"
 	"hotslot/internal/run/ranking"
 	"hotslot/internal/scenario"
+	"hotslot/internal/scenario/diff"
 	"hotslot/internal/scenario/threshold"
 	"hotslot/result"
 	"hotslot/sim/checker"
@@ -340,6 +341,8 @@ func (e *experiment) result(partial bool) *result.Result {
 		st.Cost.PricePerMonth, _ = st.Cost.Monthly.Total()
 		r.Currency = s.Currency()
 		p.strategy.Settings.RecordChanges(&st, p.strategy.Changes)
+		d := diff.Between(&s.Strategies[r.Baseline], &s.Strategies[i])
+		st.OtherQuestion, st.Caveats = d.Question, d.Caveats
 		st.Traffic, st.Data = p.strategy.Settings.Traffic(), p.strategy.Settings.Data()
 		if st.Seeds > 0 {
 			st.SLO = e.judgeSLO(&st, &p.strategy.Settings, paired)

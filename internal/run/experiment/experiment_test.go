@@ -14,6 +14,7 @@ import (
 
 	"hotslot/internal/metric"
 	"hotslot/internal/run/collect"
+	"hotslot/internal/run/compare"
 	"hotslot/internal/scenario"
 	"hotslot/internal/scenario/threshold"
 	"hotslot/internal/testutil/tier"
@@ -176,19 +177,6 @@ func TestInterruptedAtOnce(t *testing.T) {
 	}
 }
 
-func TestStudentMean(t *testing.T) {
-	// The critical t value for 4 degrees of freedom is 2.776, and the standard deviation
-	// of 1 to 5 is 1.5811.
-	m := StudentMean([]float64{1, 2, 3, 4, 5})
-	half := 2.776445 * 1.5811388 / math.Sqrt(5)
-	if m.Mean != 3 || m.N != 5 || math.Abs(m.High-3-half) > 1e-5 || math.Abs(3-m.Low-half) > 1e-5 {
-		t.Errorf("%+v", m)
-	}
-	if m := StudentMean([]float64{7}); m != (result.Mean{Mean: 7, Low: 7, High: 7, N: 1}) {
-		t.Errorf("one value: %+v", m)
-	}
-}
-
 func TestJudge(t *testing.T) {
 	quantity := result.Quantity{Metric: metric.Throughput}
 	reference := &result.Reference{Strategy: "other", Quantity: quantity}
@@ -231,7 +219,7 @@ func TestJudge(t *testing.T) {
 		{"nothing finished", result.Condition{Op: "<", Low: 1}, nil, nil, result.Inconclusive},
 	} {
 		tt.threshold.Quantity = quantity
-		got := judge(StudentMean, threshold.Threshold{Condition: tt.threshold}, tt.values, tt.reference)
+		got := judge(compare.StudentMean, threshold.Threshold{Condition: tt.threshold}, tt.values, tt.reference)
 		if got.Verdict != tt.want {
 			t.Errorf("%s: %s (%s)", tt.name, got.Verdict, got.Reason)
 		}
@@ -330,7 +318,7 @@ func TestNever(t *testing.T) {
 		{result.Condition{Quantity: at, Op: "==", Factor: 1, Reference: reference}, []float64{never, never},
 			[]float64{never, never}, result.Pass, "", never},
 	} {
-		got := judge(StudentMean, threshold.Threshold{Condition: tt.threshold}, tt.values, tt.reference)
+		got := judge(compare.StudentMean, threshold.Threshold{Condition: tt.threshold}, tt.values, tt.reference)
 		if got.Verdict != tt.want || got.Reason != tt.why || float64(got.Value) != tt.value {
 			t.Errorf("%s %s of %v against %v: %s, %v (%q)", tt.threshold.Quantity, tt.threshold.Op, tt.values,
 				tt.reference, got.Verdict, float64(got.Value), got.Reason)

@@ -68,6 +68,42 @@ func TestMemoryIsProjected(t *testing.T) {
 	}
 }
 
+// The workloads swap their names, which decide their order in a run.
+func TestSharedKeysDoNotDependOnNames(t *testing.T) {
+	t.Parallel()
+	const keys = `kind = "keys"; keys = "k:%d"; count = 1000; rate = "10/s"; `
+	const writer = `mix = { set = 1 }; value_size = `
+	for _, test := range []struct {
+		one, other string
+		bytes      float64
+	}{
+		{`mix = { get = 1 }`, writer + `"10kB"`, 1000 * keyBytes},
+		{`mix = { get = 1 }`, writer + `"10B"`, 1000 * 100},
+		{writer + `"1kB"`, writer + `"10kB"`, 1000 * keyBytes},
+		{`value_size = "10kB"; prefill = 0.1`, `value_size = "10kB"; prefill = 0.5`, 500 * keyBytes},
+	} {
+		for _, names := range []string{"ab", "ba"} {
+			s := lastStrategy(t, fmt.Sprintf(`node.maxmemory = "100MB"; [workload.%c]; %s; [workload.%c]; %s`,
+				names[0], keys+test.one, names[1], keys+test.other))
+			if got := s.Cost.MemoryNeeded * 100e6; math.Abs(got/test.bytes-1) > 0.3 {
+				t.Errorf("%+v, named %s: the keys need %.0f bytes", test, names, got)
+			}
+		}
+	}
+}
+
+func TestSharedKeysStartWithTheLongestTTL(t *testing.T) {
+	t.Parallel()
+	const keys = `keys = "k:%d"; count = 100; prefill = 1; rate = "100/s"; ` +
+		`mix = { get = 0.999, setex = 0.001 }; ttl = `
+	for _, ttls := range [][2]string{{`"1h"`, `"1ms"`}, {`"1ms"`, `"1h"`}} {
+		s := lastStrategy(t, `slo = ["hit_rate > 99%"]; [a]; `+keys+ttls[0]+`; [b]; `+keys+ttls[1])
+		if !s.SLO.IsMet() {
+			t.Errorf("%v: the hit rate is %v, want 1", ttls, s.SLO.Thresholds[0].Value)
+		}
+	}
+}
+
 // A sample's keys are written far more often than the real ones. The hot key must not count as many.
 func TestMemoryOfASample(t *testing.T) {
 	t.Parallel()
@@ -112,6 +148,25 @@ func TestMemoryThatFillsLater(t *testing.T) {
 			strings.ReplaceAll(test.slo, ", ", `", "`), test.policy, test.workload)
 		if got := lastStrategy(t, text).SLO.Verdict; got != test.want {
 			t.Errorf("%s: got %s, want %s", text, got, test.want)
+		}
+	}
+}
+
+// Each list gains 20 kB per second, and so fills the memory in about 1,000 s.
+func TestCollectionThatGrowsSlowly(t *testing.T) {
+	t.Parallel()
+	const list = `[a]; keys = "log"; type = "list"; arrivals = "constant"; `
+	const bystander = `; [workload.b]; kind = "keys"; keys = "k"; rate = "5k/s"; mix = { set = 1 }`
+	for name, workloads := range map[string]string{
+		"few writes": list + `rate = "1/s"; mix = { rpush = 1 }; counts = { rpush = 2 }`,
+		"job": `[workload.a]; kind = "burst"; keys = "log"; type = "list"; value_size = "10kB"; command = "rpush"; ` +
+			`size = 20; every = "10s"; from = "1100ms"`,
+		"beside other writes": `[workload.a]; kind = "keys"; keys = "log"; type = "list"; value_size = "1kB"; ` +
+			`arrivals = "constant"; rate = "20/s"; mix = { rpush = 0.999, lpop = 0.001 }` + bystander,
+	} {
+		s := lastStrategy(t, `slo = ["memory.time_to_full > 24h"]; node.maxmemory = "20MB"; `+workloads)
+		if got := float64(s.SLO.Thresholds[0].Value) / 1e6; !(math.Abs(got/1000-1) < 0.15) {
+			t.Errorf("%s: memory is full after %.0f s, want about 1,000 s", name, got)
 		}
 	}
 }

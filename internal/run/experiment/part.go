@@ -6,6 +6,7 @@ import (
 	"math"
 	"slices"
 
+	"hotslot/internal/run/ranking"
 	"hotslot/internal/scenario"
 	"hotslot/result"
 )
@@ -137,6 +138,7 @@ func MergeCapacity(s *scenario.Scenario, parts []*Part) (*result.Capacity, error
 		}
 		merged.Strategies = append(merged.Strategies, c)
 	}
+	ranking.ChooseCapacity(&merged)
 	return &merged, nil
 }
 

@@ -90,7 +90,7 @@ func newRunSpec(s scenario.Strategy, wanted []result.Quantity, cache *workloads.
 		return nil, err
 	}
 	firstKey, count := map[*workloads.Keys]wire.Key{}, 0
-	var owners []int // the first workload that uses each set of keys
+	var sets []*workloads.Keys
 	for i := range s.Settings.Workloads {
 		spec := s.Settings.Workloads[i].Spec
 		spec.Distribution = s.Settings.Cluster.KeyDistribution()
@@ -101,15 +101,17 @@ func newRunSpec(s scenario.Strategy, wanted []result.Quantity, cache *workloads.
 		if _, shared := firstKey[w.Keys()]; !shared {
 			firstKey[w.Keys()] = wire.Key(count)
 			count += w.Keys().Len()
-			owners = append(owners, i)
+			sets = append(sets, w.Keys())
 		}
 		p.workloads = append(p.workloads, collect.Workload{Workload: w, Spec: &s.Settings.Workloads[i].Spec,
 			First: firstKey[w.Keys()]})
 	}
-	p.buildKeyTables(owners, count)
-	for _, i := range owners {
-		p.keySets = append(p.keySets, p.keySet(p.workloads[i]))
+	var owners []int
+	for _, keys := range sets {
+		set, owner := p.keySet(keys, firstKey[keys])
+		p.keySets, owners = append(p.keySets, set), append(owners, owner)
 	}
+	p.buildKeyTables(owners, count)
 	p.keys.Integers, p.keys.Permanent = p.smallIntegers(), p.counterKeys()
 	p.poolSizes, err = usualPoolSizes(&s.Settings, cache)
 	return p, err
@@ -246,10 +248,13 @@ func (p *runSpec) missingKeys(seed uint64) (keys []wire.Key) {
 }
 
 // expireAt returns the initial expiration time of each key, or nil if no workload sets
-// a TTL.
+// a TTL. Keys that several workloads share start with the longest of their TTLs.
 func (p *runSpec) expireAt(seed uint64) (ends []sim.Time) {
 	for i, w := range p.workloads {
-		if !w.HasTTL() {
+		hasLonger := func(o collect.Workload) bool {
+			return o.First == w.First && o.Spec.TTL.Mean() > w.Spec.TTL.Mean()
+		}
+		if !w.HasTTL() || slices.ContainsFunc(p.workloads, hasLonger) {
 			continue
 		}
 		if ends == nil {

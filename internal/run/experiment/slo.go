@@ -63,8 +63,9 @@ func (e *experiment) judgeSLO(s *result.Strategy, settings *scenario.Settings, p
 	case len(slo.With(result.Inconclusive)) > 0, len(slo.Invented) > 0, len(slo.Unfinished) > 0:
 		slo.Verdict = result.Inconclusive
 	}
-	if slo.Verdict == result.Inconclusive && until > 0 {
-		slo.NeededS = max(settings.DurationUntil(until), settings.FullDuration()).Seconds()
+	needed := max(settings.DurationUntil(until), settings.FullDuration())
+	if slo.Verdict == result.Inconclusive && until > 0 && needed > settings.Duration {
+		slo.NeededS = needed.Seconds()
 	}
 	return slo
 }

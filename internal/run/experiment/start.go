@@ -4,7 +4,6 @@ import (
 	"slices"
 	"time"
 
-	"hotslot/internal/run/collect"
 	"hotslot/internal/scenario"
 	"hotslot/sim"
 	"hotslot/sim/cache"
@@ -33,18 +32,19 @@ func (p *runSpec) keyRates(rateOf func(*scenario.Workload) float64) cache.KeyRat
 	}
 }
 
-// keySet describes the keys of owner, which is the first workload that uses them.
-func (p *runSpec) keySet(owner collect.Workload) cluster.KeySet {
+// keySet describes keys, whose IDs begin at first. It also returns the index of their [scenario.Settings.Owner].
+func (p *runSpec) keySet(keys *workloads.Keys, first wire.Key) (set cluster.KeySet, owner int) {
 	s := &p.strategy.Settings
 	var group []*scenario.Workload
 	for i, w := range p.workloads {
-		if w.Keys() == owner.Keys() {
+		if w.Keys() == keys {
 			group = append(group, &s.Workloads[i])
 		}
 	}
-	set := s.KeySet(group)
-	set.First, set.End = owner.First, owner.First+wire.Key(owner.Keys().Len())
-	return set
+	set = s.KeySet(group)
+	set.First, set.End = first, first+wire.Key(keys.Len())
+	name := s.Owner(group).Name
+	return set, slices.IndexFunc(s.Workloads, func(w scenario.Workload) bool { return w.Name == name })
 }
 
 // usualPoolSizes simulates a moment of the usual load, and returns the size of the largest pool to each node. It

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"hotslot/internal/run/collect"
+	"hotslot/internal/run/compare"
 	"hotslot/internal/scenario/threshold"
 	"hotslot/result"
 )
@@ -27,7 +28,7 @@ const rounding = 1e-9
 // per-seed differences. If an event never happened in some seed, there is no mean:
 // every seed must then pass on its own, and the reported value is the mean of the other
 // seeds.
-func judge(mean estimator, t threshold.Threshold, values, reference []float64) result.Threshold {
+func judge(mean compare.Estimator, t threshold.Threshold, values, reference []float64) result.Threshold {
 	value, verdict, why := evaluate(mean, t, values, reference)
 	value.Low = max(0, value.Low) // Metrics are never negative.
 	return result.Threshold{
@@ -40,9 +41,21 @@ func judge(mean estimator, t threshold.Threshold, values, reference []float64) r
 		Value:     result.Number(value.Mean),
 		CI95:      [2]result.Number{result.Number(value.Low), result.Number(value.High)},
 		N:         value.N,
+		Values:    comparableValues(values),
 		Never:     value.Mean == never,
 		Limit:     result.Number(limit(t, value.Mean, reference)),
 	}
+}
+
+// comparableValues returns values as [result.Threshold.Values] has them.
+func comparableValues(values []float64) (finite []float64) {
+	for _, v := range values {
+		if v == unknowable || math.IsNaN(v) {
+			return nil
+		}
+		finite = append(finite, min(v, math.MaxFloat32))
+	}
+	return finite
 }
 
 // worstCases returns variants of t in which one side is replaced by its upper bound. It
@@ -64,7 +77,7 @@ func worstCases(t threshold.Threshold) (all []threshold.Threshold) {
 func limit(t threshold.Threshold, value float64, reference []float64) float64 {
 	switch {
 	case t.Reference != nil:
-		return t.Factor * StudentMean(reference).Mean
+		return t.Factor * compare.StudentMean(reference).Mean
 	case t.Op == result.In && value > float64(t.Low+t.High)/2:
 		return float64(t.High)
 	}
@@ -73,7 +86,7 @@ func limit(t threshold.Threshold, value float64, reference []float64) float64 {
 
 // evaluate returns the measured value, the verdict and an optional explanation.
 func evaluate(
-	mean estimator, t threshold.Threshold, values, reference []float64,
+	mean compare.Estimator, t threshold.Threshold, values, reference []float64,
 ) (result.Mean, result.Verdict, string) {
 	value, why := mean(values), ""
 	n := len(values)
@@ -120,7 +133,7 @@ func count(values []float64, match func(float64) bool) (n int) {
 }
 
 // finiteMean returns the mean of the finite values, or never if there are none.
-func finiteMean(mean estimator, values []float64) result.Mean {
+func finiteMean(mean compare.Estimator, values []float64) result.Mean {
 	values = slices.DeleteFunc(slices.Clone(values), isNever)
 	if len(values) == 0 {
 		return result.Mean{Mean: never, Low: never, High: never, N: 0}
@@ -176,7 +189,12 @@ func difference(a, b float64) float64 {
 
 // compareInterval compares the confidence interval of the mean with the limit low, or with
 // the range from low to high.
-func compareInterval(mean estimator, t threshold.Threshold, values []float64, low, high float64) result.Verdict {
+func compareInterval(
+	mean compare.Estimator,
+	t threshold.Threshold,
+	values []float64,
+	low, high float64,
+) result.Verdict {
 	m := mean(values)
 	switch t.Op {
 	case result.Less:
@@ -219,7 +237,7 @@ func compareEachSeed(t threshold.Threshold, values []float64, low, high float64)
 			}
 			continue
 		}
-		if compareInterval(StudentMean, t, values[i:i+1], low, high) == result.Pass {
+		if compareInterval(compare.StudentMean, t, values[i:i+1], low, high) == result.Pass {
 			holds++
 		}
 	}

@@ -3,6 +3,7 @@ package lab
 import (
 	"context"
 	"errors"
+	"fmt"
 	"math"
 	"slices"
 	"strings"
@@ -245,5 +246,38 @@ func TestScoutDoesNotChooseThePilot(t *testing.T) {
 	other, want := <-finished, loads(New(Options{}), 3)
 	if slices.Equal(other, want) || !slices.Equal(loads(l, 3), want) {
 		t.Error("the loads depend on the scout, or the two pilots do not differ")
+	}
+}
+
+func TestCompareAddsSeedsWhileItIsUnclear(t *testing.T) {
+	s, err := scenario.Parse("f.toml", []byte("seeds = 2\ncluster.gossip = true"), scenario.Options{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	control, err := NewTrial(s, scenario.Variant{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	l := New(
+		Options{Simulate: func(_ context.Context, s *scenario.Scenario, _ experiment.Options) (*result.Result, error) {
+			cost := result.Cost{Primaries: s.Strategies[0].Settings.Cluster.Primaries}
+			return &result.Result{Strategies: []result.Strategy{{Seeds: s.Seeds, Cost: cost}}}, nil
+		}},
+	)
+	// A change to n primaries is clear from n seeds up.
+	compare := func(before, after *result.Strategy) result.Difference {
+		if min(before.Seeds, after.Seeds) < after.Cost.Primaries {
+			return result.IsUnclear
+		}
+		return result.IsBetter
+	}
+	for needed, want := range map[int]string{2: "better with 2", 4: "better with 4", 9: "unclear with 8"} {
+		all, err := l.Compare(t.Context(), control, []patch.Patch{patch.Set("cluster.primaries", needed)}, compare)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if got := fmt.Sprint(all[0].Difference, " with ", all[0].After.Seeds); got != want {
+			t.Errorf("got %s seeds, want %s", got, want)
+		}
 	}
 }

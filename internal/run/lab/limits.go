@@ -7,10 +7,11 @@ import (
 	"hotslot/internal/metric"
 	"hotslot/internal/scenario"
 	"hotslot/internal/scenario/threshold"
+	"hotslot/result"
 )
 
 // Saturated is the utilization at which a resource has no capacity left.
-const Saturated = 0.98
+const Saturated = result.FullUtilization
 
 // AtMost returns the default threshold that limits a metric to a share.
 func AtMost(id metric.ID, share float64) threshold.Threshold {

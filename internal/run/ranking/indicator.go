@@ -6,6 +6,7 @@ import (
 
 	"hotslot/internal/metric"
 	"hotslot/internal/rule"
+	"hotslot/internal/run/compare"
 	"hotslot/internal/run/diagnosis"
 	"hotslot/result"
 )
@@ -60,25 +61,23 @@ func metricFor(s *result.Strategy) metric.ID {
 }
 
 // Measure returns the value in s of a [result.Indicator]'s metric, or NaN if some run has none.
-func Measure(s *result.Strategy, key result.MetricKey) (value float64) {
-	switch key.ID { // These are not compared, so the runs do not have them.
+func Measure(s *result.Strategy, key result.MetricKey) float64 {
+	return compare.StudentMean(measureSeeds(s, key)).Mean
+}
+
+// measureSeeds is like [Measure] for each seed. If the runs do not have the metric, it returns only the mean.
+func measureSeeds(s *result.Strategy, key result.MetricKey) []float64 {
+	switch key.ID {
 	case metric.BusiestNode:
-		return highest(s, func(n result.Node) float64 { return n.Utilization })
+		return []float64{highest(s, func(n result.Node) float64 { return n.Utilization })}
 	case metric.LongestStall:
-		return longestStall(s)
+		return []float64{longestStall(s)}
 	case metric.LongestBusy:
-		return highest(s, func(n result.Node) float64 { return n.LongestBusyUs })
+		return []float64{highest(s, func(n result.Node) float64 { return n.LongestBusyUs })}
 	case metric.FullResyncs:
-		return s.FullResyncs
+		return []float64{s.FullResyncs}
 	}
-	for _, run := range s.Runs {
-		v, ok := run.Values[key]
-		if !ok {
-			return math.NaN()
-		}
-		value += v
-	}
-	return value / float64(len(s.Runs))
+	return s.SeedValues(key)
 }
 
 func longestStall(s *result.Strategy) float64 {

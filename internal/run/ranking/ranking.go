@@ -1,8 +1,9 @@
 // Package ranking puts strategies in the one order that every command and report uses, and lists their
 // trade-offs. It does not judge them: that is up to the thresholds of the SLO.
 //
-// After the baseline, strategies are ordered by how well they meet the SLO, then by cost, then by how much of the
-// problem they remove, and then by what they give up. None is placed below one that it [Baseline.Beats].
+// The order is that of a sort key, whose terms are the values of [result.Term]. A key depends only on its strategy
+// and on the baseline, so the order is total, and does not depend on that of the file. Measurements enter a key in
+// fixed steps, so that noise rarely decides.
 package ranking
 
 import (
@@ -14,13 +15,7 @@ import (
 	"hotslot/result"
 )
 
-// Ratios of a better value to a worse one. Finer steps would let noise decide.
-const (
-	noticeable = 1 / 1.2
-	relieved   = 0.9 // enough to give a saturated resource some headroom
-)
-
-// Order sets the order and the indicator of r, and assesses each strategy that was run.
+// Order sets the order, the decision and the indicator of r, and assesses each strategy that was run.
 func Order(r *result.Result) {
 	base := &r.Strategies[r.Baseline]
 	var others []*result.Strategy
@@ -29,13 +24,15 @@ func Order(r *result.Result) {
 			others = append(others, &r.Strategies[i])
 		}
 	}
+	slices.SortFunc(others, func(x, y *result.Strategy) int { return cmp.Compare(x.Name, y.Name) })
 	if base.Seeds > 0 {
 		b := NewBaseline(base, others...)
 		r.Indicator = b.Indicator
 		for _, s := range others {
 			b.Assess(s)
 		}
-		Sort(b, others, func(s *result.Strategy) *result.Strategy { return s })
+		slices.SortFunc(others, b.Compare)
+		r.Decision = b.Decide(others)
 	}
 	r.Order = []string{base.Name}
 	for _, s := range others {
@@ -64,204 +61,176 @@ func NewBaseline(base *result.Strategy, others ...*result.Strategy) *Baseline {
 func (b *Baseline) Assess(s *result.Strategy) {
 	s.Indicator = result.Number(Measure(s, b.Indicator.Metric))
 	s.TradeOffs = comparison{s, b.strategy}.tradeOffs()
-	s.Improves = !s.Refuted && b.Improves(s, b.strategy)
+	s.Improves = !s.IsRefuted() && len(s.OtherQuestion) == 0 && b.Improves(s, b.strategy)
 }
 
-// Improves reports whether s improves on other, as defined by [result.Strategy.Improves]. Both must have
-// been assessed.
-func (b *Baseline) Improves(s, other *result.Strategy) bool {
-	switch {
-	case s.SLO.IsMet() != other.SLO.IsMet():
-		return s.SLO.IsMet()
-	case s.SLO.IsMet():
-		// The SLO cannot tell them apart, so s must be further from its limits.
-		gainsHeadroom := other.LacksHeadroom() && !s.LacksHeadroom() && s.Utilization() <= relieved*other.Utilization()
-		return gainsHeadroom || b.hasBetterIndicator(s, other, noticeable)
+// A key holds the terms by which a strategy is sorted, from the most important to the least.
+type key []term
+
+// A term has one or more values, which are compared in turn. Lower is better.
+type term struct {
+	name   result.Term
+	values []float64
+}
+
+// holds returns a term that prefers the strategies for which something is true.
+func holds(name result.Term, isTrue bool) term {
+	if isTrue {
+		return term{name, []float64{0}}
 	}
-	// A distance of 1 is the limit itself, so compare the parts beyond it.
-	return other.SLO.Distance > 1 && s.SLO.Distance-1 <= noticeable*(other.SLO.Distance-1)
+	return term{name, []float64{1}}
 }
 
-// hasBetterIndicator reports whether the indicator of s is better than that of other by the given ratio or more.
-func (b *Baseline) hasBetterIndicator(s, other *result.Strategy, ratio result.Number) bool {
-	low, high := s.Indicator, other.Indicator
-	if b.Indicator.HigherIsBetter {
-		low, high = high, low
+// compare returns the order of two keys, and the term that decides it.
+func (k key) compare(other key) (int, result.Term) {
+	for i, t := range k {
+		if order := slices.Compare(t.values, other[i].values); order != 0 {
+			return order, t.name
+		}
 	}
-	return high > 0 && low <= ratio*high
+	return 0, result.ByName
 }
 
-// Compare is a comparison function that sorts assessed strategies by the criteria in the package comment.
+// key returns the sort key of an assessed strategy.
+func (b *Baseline) key(s *result.Strategy) key {
+	outcome := key{
+		holds(result.ByImprovement, s.Improves),
+		holds(result.ByWork, doesTheWork(s)),
+		holds(result.ByVerdict, s.SLO.IsMet()),
+		{result.ByMiss, miss(s)},
+		holds(result.ByRelief, b.strategy.SLO.IsMet() && s.Indicator == 0 && !b.Indicator.HigherIsBetter),
+		holds(result.ByHeadroom, !s.SLO.IsMet() || !s.LacksHeadroom()),
+	}
+	return slices.Concat(outcome, b.Price(s).key(), key{{result.ByMargin, b.margin(s)}})
+}
+
+// Compare is a comparison function that sorts assessed strategies from the best to the worst.
 func (b *Baseline) Compare(x, y *result.Strategy) int {
-	return cmp.Or(
-		cmp.Compare(GradeOf(x), GradeOf(y)),
-		cmp.Compare(statedDistance(x), statedDistance(y)),
-		cmp.Compare(x.SLO.Distance, y.SLO.Distance),
-		cmp.Compare(b.cost(x), b.cost(y)),
-		TrueFirst(b.avoidsOutage(x), b.avoidsOutage(y)),
-		TrueFirst(b.removesProblem(x), b.removesProblem(y)),
-		TrueFirst(b.hasBetterIndicator(x, b.strategy, relieved), b.hasBetterIndicator(y, b.strategy, relieved)),
-		cmp.Compare(drawbacks(x), drawbacks(y)),
-	)
+	order, _ := b.key(x).compare(b.key(y))
+	return cmp.Or(order, cmp.Compare(x.Name, y.Name))
 }
 
-// statedDistance is [result.SLO.Distance] for the objectives that the scenario states, which matter more to its author
-// than the defaults. Lost writes always matter that much.
-func statedDistance(s *result.Strategy) float64 {
-	distance := 1.0
+// Outranks reports whether x precedes y for a better reason than its margin or its name.
+func (b *Baseline) Outranks(x, y *result.Strategy) bool {
+	order, by := b.key(x).compare(b.key(y))
+	return order < 0 && by != result.ByMargin
+}
+
+// Decide says why the first of the sorted strategies precedes the second. It returns nil unless both improve on the
+// baseline. A margin that the comparison of their metrics does not confirm is a tie.
+func (b *Baseline) Decide(sorted []*result.Strategy) *result.Decision {
+	if len(sorted) < 2 || !sorted[1].Improves {
+		return nil
+	}
+	_, by := b.key(sorted[0]).compare(b.key(sorted[1]))
+	if by == result.ByMargin && !b.isBetterInAny(sorted[0], sorted[1]) {
+		by = result.ByName
+	}
+	return &result.Decision{RunnerUp: sorted[1].Name, Term: by}
+}
+
+// IsSolution reports whether an assessed strategy leaves nothing to improve but its price and its margin.
+func IsSolution(s *result.Strategy) bool {
+	return s.Improves && doesTheWork(s) && s.SLO.IsMet() && !s.LacksHeadroom()
+}
+
+// doesTheWork reports whether s does all that was asked for in its run, and is no last resort.
+func doesTheWork(s *result.Strategy) bool {
+	leavesOut := func(t result.TradeOff) bool { return t.SkipsWork() && !t.IsCondition() }
+	endsTooEarly := s.SLO.Verdict == result.Inconclusive && len(s.SLO.Unfinished) > 0
+	return !slices.ContainsFunc(s.TradeOffs, leavesOut) && !endsTooEarly && !isLastResort(s.Caveats)
+}
+
+func isLastResort(c result.Caveats) bool { return c.Has(result.LastResort, result.BreaksPurpose) }
+
+// miss returns how often the values of s would have to halve to meet the stated objectives, and the default ones.
+func miss(s *result.Strategy) []float64 {
+	stated, defaults := 1.0, 1.0
 	for i, t := range s.SLO.Thresholds {
-		if !t.IsDefault || t.Caps(metric.LostWrites) {
-			distance *= Excess(s, &s.SLO.Thresholds[i])
+		if excess := Excess(s, &s.SLO.Thresholds[i]); t.IsDefault {
+			defaults *= excess
+		} else {
+			stated *= excess
 		}
 	}
-	return distance
+	return []float64{math.Ceil(math.Log2(stated)), math.Ceil(math.Log2(defaults))}
 }
 
-// ComesClose reports whether the outcome of x is about as good as that of best, whatever it costs.
-func (b *Baseline) ComesClose(x, best *result.Strategy) bool {
-	const factor = 2
-	return GradeOf(x) <= GradeOf(best) && (b.avoidsOutage(x) || !b.avoidsOutage(best)) &&
-		statedDistance(x) <= factor*statedDistance(best) && x.SLO.Distance <= factor*best.SLO.Distance &&
-		(b.removesProblem(x) || !b.removesProblem(best))
-}
-
-// removesProblem reports whether s leaves little of the problem. If the baseline misses the SLO, it is enough to meet
-// it with ample headroom. Otherwise that takes such headroom in the indicator, or a fifth of the baseline's value.
-func (b *Baseline) removesProblem(s *result.Strategy) bool {
-	const ample, little = 0.7, 0.2
-	if s.SLO.IsMet() && !b.strategy.SLO.IsMet() {
-		return s.Utilization() <= ample
-	}
-	isUtilization := b.Indicator.Metric.ID.Info().IsUtilization
-	hasHeadroom := isUtilization && s.Indicator <= ample && b.hasBetterIndicator(s, b.strategy, relieved)
-	return hasHeadroom || b.hasBetterIndicator(s, b.strategy, little)
-}
-
-// avoidsOutage reports whether s does not have the outage of the baseline. That does not count if s has to assume
-// something about it, such as that it is planned.
-func (b *Baseline) avoidsOutage(s *result.Strategy) bool {
-	return HasOutage(b.strategy) && !HasOutage(s) && !s.IsQuestion
-}
-
-// HasOutage reports whether the clients of s notice a fault for a second or more.
-func HasOutage(s *result.Strategy) bool { return recoveryTime(s) >= 1 }
-
-// recoveryTime returns how long the clients of s notice a fault, in seconds.
-func recoveryTime(s *result.Strategy) float64 {
-	if f := s.Accounting.Fault; f != nil {
-		return f.RecoveryS
-	}
-	return 0
-}
-
-// Sort puts items in the order of [Baseline.Compare], and then moves each ahead of those that it beats. Equal items
-// keep their order.
-func Sort[T any](b *Baseline, items []T, strategy func(T) *result.Strategy) {
-	slices.SortStableFunc(items, func(x, y T) int { return b.Compare(strategy(x), strategy(y)) })
-	for i, item := range items {
-		isBeaten := func(earlier T) bool { return b.Beats(strategy(item), strategy(earlier)) }
-		if first := slices.IndexFunc(items[:i], isBeaten); first >= 0 {
-			copy(items[first+1:], items[first:i])
-			items[first] = item
+// margin returns how much s uses of its busiest resource and of each limit, in steps of 10% and starting with the
+// most. If the baseline meets the SLO too, the indicator comes first, because that is what there is to improve.
+func (b *Baseline) margin(s *result.Strategy) (steps []float64) {
+	add := func(share float64) {
+		if step := math.Round(10 * share); step > 0 && !math.IsInf(step, 0) {
+			steps = append(steps, step)
 		}
 	}
-}
-
-// Beats reports whether x is clearly better than y in its outcome, its cost or its caveats, and no worse in any of
-// them. Different kinds of trade-offs cannot be weighed, so x must have none that y lacks. Both must have been
-// assessed.
-func (b *Baseline) Beats(x, y *result.Strategy) bool {
-	const clearly = 0.5
-	hasOwnTradeOff := slices.ContainsFunc(x.TradeOffs, func(t result.TradeOff) bool {
-		return !slices.ContainsFunc(y.TradeOffs, func(other result.TradeOff) bool { return other.Kind == t.Kind })
-	})
-	if GradeOf(x) > GradeOf(y) || b.cost(x) > b.cost(y) || len(x.Caveats) > len(y.Caveats) || hasOwnTradeOff ||
-		b.hasBetterIndicator(y, x, noticeable) {
-		return false
+	if !s.IsClosedLoop() { // It saturates some resource by design.
+		add(s.Utilization())
 	}
-	isBetter := GradeOf(x) < GradeOf(y) || b.cost(x) < b.cost(y) || len(x.Caveats) < len(y.Caveats) ||
-		b.hasBetterIndicator(x, y, clearly)
-	others := harms(y)
-	for i, harm := range harms(x) {
-		if others[i] < noticeable*harm {
-			return false
+	for _, t := range s.SLO.Thresholds {
+		if t.IsUpperBound() {
+			add(float64(t.Value / t.Limit))
+		} else if t.Op.IsGreater() {
+			add(float64(t.Limit / t.Value))
 		}
-		isBetter = isBetter || harm < clearly*others[i]
 	}
-	return isBetter
+	slices.SortFunc(steps, func(x, y float64) int { return cmp.Compare(y, x) })
+	if !b.strategy.SLO.IsMet() {
+		return steps
+	}
+	remains := s.Indicator / b.strategy.Indicator
+	if b.Indicator.HigherIsBetter {
+		remains = 1 / remains
+	}
+	return slices.Insert(steps, 0, math.Round(10*float64(remains)))
 }
 
-// harms returns the measurements of an outcome. Lower is better, and each is raised to a level below which nobody
-// would choose by it.
-func harms(s *result.Strategy) [7]float64 {
-	const utilization, p99, errorRate, recovery = 0.1, 1000, 1e-5, 0.5 // p99 in µs, recovery in seconds
-	return [...]float64{
-		statedDistance(s) - 1,
-		s.SLO.Distance - 1,
-		max(utilization, s.Utilization()),
-		max(p99, s.Latency.P99.Mean),
-		max(errorRate, s.Errors.Rate),
-		max(recovery, recoveryTime(s)),
-		s.Cost.LostWrites,
+// A Price holds the terms of the order that further changes to a strategy rarely improve.
+type Price struct {
+	RisksData bool
+	// Cost is in steps of 2% of the baseline's price, because the cost of traffic between zones varies from run to
+	// run. Without prices, each machine is a step. Larger machines add half a step.
+	Cost     float64
+	HasCatch bool // see [result.Strategy.HasCatch]
+}
+
+// stepsPerPrice is the number of steps of [Price.Cost] in the baseline's price.
+const stepsPerPrice = 50
+
+func (p Price) key() key {
+	return key{
+		holds(result.ByDataRisk, !p.RisksData),
+		{result.ByCost, []float64{p.Cost}},
+		holds(result.ByCondition, !p.HasCatch),
 	}
 }
 
-// A Grade says how well a strategy meets the SLO. Lower is better.
-type Grade int
+// Less reports whether p is the better price.
+func (p Price) Less(other Price) bool {
+	order, _ := p.key().compare(other.key())
+	return order < 0
+}
 
-// Values of Grade. Those before Unchanged improve on the baseline.
-const (
-	Solves            Grade = iota // it meets the SLO with headroom
-	Meets                          // it meets the SLO without headroom
-	MeetsWithLess                  // it meets the SLO, but skips work
-	MeetsAsLastResort              // it meets the SLO, but is a [result.Strategy.LastResort]
-	Closer                         // it misses the SLO by less than the baseline
-	CloserWithLess                 // likewise, but it skips work or is a last resort
-	Unchanged                      // it meets the SLO, but so does the baseline, or a further test has refuted it
-	Misses
-)
-
-// GradeOf returns the grade of an assessed strategy.
-func GradeOf(s *result.Strategy) Grade {
-	switch isMet := s.SLO.IsMet(); {
-	case !s.Improves && isMet:
-		return Unchanged
-	case !s.Improves:
-		return Misses
-	case !isMet && (s.SkipsWork() || s.LastResort):
-		return CloserWithLess
-	case !isMet:
-		return Closer
-	case s.LastResort:
-		return MeetsAsLastResort
-	case s.SkipsWork():
-		return MeetsWithLess
-	case s.LacksHeadroom():
-		return Meets
+// With returns the least that p becomes with more caveats and, if addsCapacity is set, more or larger machines.
+func (p Price) With(caveats result.Caveats, addsCapacity bool) Price {
+	p.RisksData = p.RisksData || caveats.Has(result.DataRisk)
+	p.HasCatch = p.HasCatch || caveats.Catches() != nil
+	if addsCapacity {
+		p.Cost += 0.5
 	}
-	return Solves
+	return p
 }
 
-// drawbacks measures what s gives up. One caveat weighs more than all trade-offs together.
-func drawbacks(s *result.Strategy) int {
-	return 2*len(s.Caveats) + min(1, len(s.TradeOffs)+len(s.DeclaredTradeOffs))
-}
-
-// cost returns the cost of s in steps of 2% of the baseline's price, because the cost of traffic between zones
-// varies from run to run. Without prices, each machine is a step. Larger machines add half a step.
-func (b *Baseline) cost(s *result.Strategy) float64 {
+// Price returns the price of an assessed strategy.
+func (b *Baseline) Price(s *result.Strategy) Price {
 	is, was := &s.Cost, &b.strategy.Cost
-	const stepsPerBaseline = 50
-	steps := float64(is.Machines + is.Proxies)
+	p := Price{RisksData: is.Buffered > 0, Cost: float64(is.Machines + is.Proxies), HasCatch: s.HasCatch()}
 	if was.PricePerMonth > 0 {
 		// If only s has no price, assume that its machines cost as much as the baseline's.
-		unpriced := steps / float64(max(1, was.Machines+was.Proxies))
-		steps = math.Round(stepsPerBaseline * cmp.Or(is.PricePerMonth/was.PricePerMonth, unpriced))
+		unpriced := p.Cost / float64(max(1, was.Machines+was.Proxies))
+		p.Cost = math.Round(stepsPerPrice * cmp.Or(is.PricePerMonth/was.PricePerMonth, unpriced))
 	}
-	if needsLargerMachines(s) {
-		steps += 0.5
-	}
-	return steps
+	return p.With(s.Caveats, needsLargerMachines(s))
 }
 
 // needsLargerMachines reports whether s needs resources that the number of machines does not show.

@@ -2,8 +2,11 @@ package ranking
 
 import (
 	"math"
+	"reflect"
 	"slices"
 	"testing"
+
+	"pgregory.net/rapid"
 
 	"hotslot/internal/metric"
 	"hotslot/internal/rule"
@@ -26,8 +29,35 @@ func healthy(name string, changes ...func(*result.Strategy)) result.Strategy {
 
 type change = func(*result.Strategy)
 
-func misses(distance float64) change {
-	return func(s *result.Strategy) { s.SLO = result.SLO{Verdict: result.Fail, Distance: distance} }
+// limited returns a change that adds a limit of 1 on a metric, with its value in each seed.
+func limited(id metric.ID, isDefault bool, values ...float64) change {
+	return func(s *result.Strategy) {
+		t := result.Threshold{Limit: 1, Values: values, Verdict: result.Pass}
+		t.Condition = result.Condition{Quantity: result.QuantityOf(id), Op: result.Less, Low: 1, IsDefault: isDefault}
+		for _, v := range values {
+			t.Value += result.Number(v / float64(len(values)))
+		}
+		if t.Value >= 1 {
+			t.Verdict, s.SLO.Verdict = result.Fail, result.Fail
+			s.SLO.Distance *= float64(t.Value)
+		}
+		s.SLO.Thresholds = append(s.SLO.Thresholds, t)
+	}
+}
+
+// uses returns a change that states an objective, whose value in each seed is the given multiple of its limit.
+func uses(factors ...float64) change { return limited(metric.MaxLatency, false, factors...) }
+
+func cpu(share float64) change { return func(s *result.Strategy) { s.Nodes[0].Utilization = share } }
+
+func caveat(kind result.CaveatKind) change {
+	return func(s *result.Strategy) { s.Caveats = s.Caveats.With(result.Caveat{Kind: kind, Text: "a clause"}) }
+}
+
+func doesLess(s *result.Strategy) { s.Workloads[0].Work = 1 }
+
+func hasLessLoad(s *result.Strategy) {
+	s.OtherQuestion = []result.TradeOff{{Kind: result.OtherLoad, Value: 0.5}}
 }
 
 func hot(s *result.Strategy) {
@@ -55,34 +85,139 @@ func checkOrder(t *testing.T, all ...result.Strategy) {
 }
 
 func TestOrder(t *testing.T) {
-	caveats := func(all ...string) change { return func(s *result.Strategy) { s.Caveats = all } }
-	conditional := caveats("only if keys may expire")
-	doesLess := func(s *result.Strategy) { s.Workloads[0].Work = 1 }
-	cpu := func(share float64) change { return func(s *result.Strategy) { s.Nodes[0].Utilization = share } }
-	checkOrder(t,
-		healthy("baseline", hot, misses(100)),
-		healthy("free"),
-		healthy("stale reads", func(s *result.Strategy) { s.Cost.StaleRate = 0.1 }),
-		healthy("asks for less", conditional, doesLess, func(s *result.Strategy) { s.AsksForLess = []string{"w"} }),
-		healthy("conditional and stale", conditional, func(s *result.Strategy) { s.Cost.StaleRate = 0.1 }),
-		healthy("two caveats", caveats("only if keys may expire", "only if one key gets that load")),
-		healthy("no relief", cpu(0.88)),
-		healthy("larger nodes", func(s *result.Strategy) { s.Hardware = result.Hardware{"node.maxmemory": 16e9} }),
-		healthy("more machines", costs(6, 0)),
-		healthy("no headroom", hot),
-		healthy("does less", doesLess),
-		healthy("nearly enough", misses(2), costs(6, 0)),
-		healthy("helps on a condition", misses(3), conditional),
-		healthy("helps", misses(50)),
-		healthy("refuted", func(s *result.Strategy) { s.Refuted = true }),
-		healthy("hardly helps", misses(95)),
-		healthy("worse", misses(300)),
+	fine := uses(0.5)
+	checkOrder(
+		t,
+		healthy("baseline", hot, uses(100)),
+		healthy("wide margin", uses(0.1), caveat(result.SideEffect)),
+		healthy("a name that comes first", uses(0.52)),
+		healthy("the same but for noise", fine),
+		healthy("busy", fine, cpu(0.88)),
+		healthy("conditional", uses(0.1), caveat(result.Conditional)),
+		healthy(
+			"larger nodes",
+			fine,
+			func(s *result.Strategy) { s.Hardware = result.Hardware{"node.maxmemory": 16e9} },
+		),
+		healthy("more machines", fine, costs(6, 0)),
+		healthy("risks data", fine, caveat(result.DataRisk)),
+		healthy("no headroom", fine, hot),
+		healthy("misses only a default", fine, limited(metric.LostWrites, true, 20)),
+		healthy("nearly enough", uses(1.9), costs(6, 0)),
+		healthy("helps on a condition", uses(3), caveat(result.Conditional)),
+		healthy("helps", uses(50)),
+		healthy("does less", fine, doesLess),
+		healthy("last resort", fine, caveat(result.LastResort)),
+		healthy("another question", fine, hasLessLoad),
+		healthy("refuted", fine, caveat(result.FailedRetest)),
+		healthy("hardly helps", uses(95)),
+		healthy("worse", uses(300)),
 	)
+}
+
+// drawStrategy returns a strategy in which every term of the order varies, with values on both sides of its steps.
+func drawStrategy(t *rapid.T, name string) result.Strategy {
+	s := healthy(
+		name,
+		uses(rapid.Float64Range(0, 5).Draw(t, "objective")),
+		cpu(rapid.Float64Range(0, 1).Draw(t, "cpu")),
+		costs(rapid.IntRange(3, 4).Draw(t, "machines"), 0),
+	)
+	others := []change{
+		hot, doesLess, hasLessLoad, limited(metric.LostWrites, true, 3), limited(metric.ErrorsRate, true, math.NaN()),
+		caveat(result.Conditional), caveat(result.DataRisk), caveat(result.LastResort), caveat(result.FailedRetest),
+	}
+	for _, change := range rapid.SliceOfN(rapid.SampledFrom(others), 0, 2).Draw(t, "changes") {
+		change(&s)
+	}
+	return s
+}
+
+func TestOrderIsTotalAndIgnoresTheFile(t *testing.T) {
+	rapid.Check(t, func(t *rapid.T) {
+		var all []result.Strategy
+		for _, name := range []string{"baseline", "a", "b", "c", "d", "e", "f", "g"} {
+			all = append(all, drawStrategy(t, name))
+		}
+		r := &result.Result{Strategies: slices.Clone(all)}
+		other := &result.Result{Strategies: rapid.Permutation(all).Draw(t, "file")}
+		other.Baseline = slices.IndexFunc(
+			other.Strategies,
+			func(s result.Strategy) bool { return s.Name == "baseline" },
+		)
+		Order(r)
+		Order(other)
+		if !slices.Equal(r.Order, other.Order) || !reflect.DeepEqual(r.Decision, other.Decision) {
+			t.Fatalf("got %q and %v, but in another file %q and %v", r.Order, r.Decision, other.Order, other.Decision)
+		}
+		// In a total order, each strategy precedes all later ones, and not only its neighbor.
+		b, sorted := &Baseline{r.Indicator, &r.Strategies[0]}, r.Ordered()[1:]
+		for i, x := range sorted {
+			for _, y := range sorted[i+1:] {
+				if b.Compare(x, y) >= 0 || b.Compare(y, x) <= 0 {
+					t.Fatalf("%s is listed before %s, but does not precede it", x.Name, y.Name)
+				}
+			}
+		}
+	})
+}
+
+func TestDecision(t *testing.T) {
+	for want, second := range map[result.Term][]change{
+		result.ByWork:      {uses(0.34), doesLess},
+		result.ByVerdict:   {uses(2)},
+		result.ByHeadroom:  {uses(0.34), hot},
+		result.ByDataRisk:  {uses(0.34), func(s *result.Strategy) { s.Cost.Buffered = 1000 }},
+		result.ByCost:      {uses(0.1), costs(4, 0)},
+		result.ByCondition: {uses(0.1), caveat(result.Conditional)},
+		result.ByMargin:    {uses(0.7)},
+		result.ByName:      {uses(0.36)}, // It is a step further, but not clearly worse.
+	} {
+		r := &result.Result{Strategies: []result.Strategy{
+			healthy("baseline", uses(100)), healthy("second", second...), healthy("winner", uses(0.34)),
+		}}
+		Order(r)
+		if r.Decision == nil || *r.Decision != (result.Decision{RunnerUp: "second", Term: want}) {
+			t.Errorf("got %+v, want a decision by %s", r.Decision, want)
+		}
+	}
+}
+
+func TestChooseCapacity(t *testing.T) {
+	handles := func(name string, load result.Number, machines int) result.StrategyCapacity {
+		return result.StrategyCapacity{Name: name, Certainty: result.Confirmed, Factor: [2]result.Number{load},
+			Cost: result.CapacityCost{Machines: machines}}
+	}
+	lighter := handles("lighter", 9, 3)
+	lighter.OtherQuestion = []result.TradeOff{{Kind: result.OtherLoad, Value: 0.1}}
+	for want, second := range map[result.Term]result.StrategyCapacity{
+		result.ByCapacity: handles("second", 1, 3),
+		result.ByCost:     handles("second", 2.05, 12),
+		result.ByName:     handles("second", 1.95, 6),
+	} {
+		c := &result.Capacity{Strategies: []result.StrategyCapacity{lighter, second, handles("winner", 2, 6)}}
+		ChooseCapacity(c)
+		if c.Winner != "winner" || *c.Decision != (result.Decision{RunnerUp: "second", Term: want}) {
+			t.Errorf("got %s and %+v, want a decision by %s", c.Winner, c.Decision, want)
+		}
+	}
 }
 
 // If the baseline meets the SLO, a strategy must improve its indicator to come first.
 func TestOrderWithoutAMiss(t *testing.T) {
 	checkOrder(t, healthy("baseline", hot), healthy("more machines", costs(6, 0)), healthy("useless", hot))
+}
+
+// If the SLO allows the baseline's errors, ending them still counts for more than a caveat.
+func TestOrderByRelief(t *testing.T) {
+	fails := func(share float64) change {
+		return func(s *result.Strategy) {
+			s.Errors.Rate = share
+			s.Runs = []result.SeedMetrics{{Values: map[result.MetricKey]float64{{ID: metric.ErrorsRate}: share}}}
+		}
+	}
+	checkOrder(t, healthy("baseline", fails(0.16)), healthy("no errors", fails(0), caveat(result.DataRisk)),
+		healthy("fewer errors", fails(0.07)))
 }
 
 // A closed loop is judged by its throughput, of which more is better.
@@ -99,25 +234,26 @@ func TestOrderByThroughput(t *testing.T) {
 
 // Cross-zone transfer can cost more than extra machines.
 func TestPriceOutweighsMachines(t *testing.T) {
-	checkOrder(t, healthy("today", misses(9), costs(3, 900)), healthy("machines", costs(4, 1050)),
+	checkOrder(t, healthy("today", uses(9), costs(3, 900)), healthy("machines", costs(4, 1050)),
 		healthy("transfer", costs(3, 2000)))
 }
 
-// A strategy must leave at most 1/1.2 of the baseline's miss, which is the part of its distance beyond 1.
 func TestImproves(t *testing.T) {
-	cpu := func(share float64) change { return func(s *result.Strategy) { s.Nodes[0].Utilization = share } }
-	refuted := func(s *result.Strategy) { s.Refuted = true }
+	failing := func(s *result.Strategy) { s.Errors.Rate = 0.02 }
 	for _, tt := range []struct {
 		base, s result.Strategy
 		want    bool
 	}{
-		{healthy("", misses(1.01)), healthy("meets the SLO"), true},
-		{healthy("", misses(13)), healthy("is refuted", refuted), false},
-		{healthy("", misses(13)), healthy("leaves 9.9 of 12", misses(10.9)), true},
-		{healthy("", misses(13)), healthy("leaves 10.1 of 12", misses(11.1)), false},
-		{healthy("", misses(1.1)), healthy("halves a small miss", misses(1.05)), true},
-		{healthy("", hot), healthy("starts to miss", misses(1.01)), false},
-		{healthy("", hot), healthy("takes 95% CPU to 85%", cpu(0.85)), true},
+		{healthy("", uses(1.01)), healthy("meets the SLO", uses(0.99)), true},
+		{healthy("", uses(13)), healthy("is refuted", caveat(result.FailedRetest)), false},
+		{healthy("", uses(13)), healthy("asks another question", hasLessLoad), false},
+		{healthy("", uses(10)), healthy("gains 21%", uses(7.9)), true},
+		{healthy("", uses(10)), healthy("gains 19%", uses(8.1)), false},
+		{healthy("", uses(10, 20, 40)), healthy("gains in every seed", uses(7, 14, 28)), true},
+		{healthy("", uses(10, 20, 40)), healthy("gains in one seed", uses(12, 22, 15)), false},
+		{healthy("", uses(10)), healthy("fails instead of waiting", uses(2), failing), false},
+		{healthy("", hot), healthy("starts to miss", uses(1.01)), false},
+		{healthy("", hot), healthy("takes 95% CPU to 84%", cpu(0.84)), true},
 		{healthy("", hot), healthy("takes 95% CPU to 87%", cpu(0.87)), false},
 	} {
 		NewBaseline(&tt.base).Assess(&tt.s)
@@ -153,20 +289,6 @@ func TestExcess(t *testing.T) {
 	}
 }
 
-// An alternative may miss the SLO by twice as much as the best strategy, whatever it costs.
-func TestComesClose(t *testing.T) {
-	base, best := healthy("baseline", hot, misses(100)), healthy("best", hot, misses(3))
-	b := NewBaseline(&base)
-	b.Assess(&best)
-	for distance, want := range map[float64]bool{5.9: true, 6.1: false} {
-		s := healthy("s", hot, misses(distance), costs(30, 0))
-		b.Assess(&s)
-		if got := b.ComesClose(&s, &best); got != want {
-			t.Errorf("with a distance of %v instead of 3: got %t, want %t", distance, got, want)
-		}
-	}
-}
-
 func TestIndicatorsExist(t *testing.T) {
 	indicators := map[result.Rule]metric.ID{rule.Burst: metric.LongestBusy, rule.LongPipeline: metric.LongestBusy}
 	for _, r := range diagnosis.All() {
@@ -185,30 +307,5 @@ func TestIndicatorsExist(t *testing.T) {
 		if in := indicatorFor(&s); in.Metric.ID != want || in.Name == "" {
 			t.Errorf("%s: got %+v, want a name for %s", cause, in, want)
 		}
-	}
-}
-
-// Between strategies that meet the SLO at the same cost, a clearly better outcome decides, unless it has a trade-off.
-func TestNoneRanksBelowOneThatItBeats(t *testing.T) {
-	strategy := func(name string, p99 float64, tradeOffs ...result.TradeOff) *result.Strategy {
-		s := &result.Strategy{Name: name, Improves: true, TradeOffs: tradeOffs}
-		s.SLO.Verdict, s.SLO.Distance, s.Latency.P99.Mean = result.Pass, 1, p99
-		return s
-	}
-	b := &Baseline{
-		strategy:  strategy("baseline", 1e6),
-		Indicator: result.Indicator{Metric: result.MetricKey{ID: metric.P99}},
-	}
-	all := []*result.Strategy{
-		strategy("slow", 50_000), strategy("similar", 45_000), strategy("fast", 5000),
-		strategy("fastest", 1000, result.TradeOff{Kind: result.StaleReads}),
-	}
-	Sort(b, all, func(s *result.Strategy) *result.Strategy { return s })
-	var got []string
-	for _, s := range all {
-		got = append(got, s.Name)
-	}
-	if want := []string{"fast", "slow", "similar", "fastest"}; !slices.Equal(got, want) {
-		t.Errorf("got %q, want %q", got, want)
 	}
 }

@@ -20,6 +20,9 @@ func (c comparison) skippedWork() (all []result.TradeOff) {
 	for i := range c.ref.Workloads {
 		was := &c.ref.Workloads[i]
 		w := cmp.Or(c.s.Workload(was.Name), new(result.Workload))
+		if c.hasOtherLoad(was.Name) {
+			continue
+		}
 		if isActive(was) && !isActive(w) {
 			all = append(all, result.TradeOff{Kind: result.WorkloadOff, Subject: was.Name})
 			continue
@@ -30,7 +33,7 @@ func (c comparison) skippedWork() (all []result.TradeOff) {
 			continue
 		}
 		done := demand(w) / demand(was)
-		if c.onlyRegroups(w.Name) && w.Offered > 0 {
+		if c.changesWorkload(w.Name, "clump", "arrivals") && !c.changesWorkload(w.Name, "rate") && w.Offered > 0 {
 			done *= was.Offered / w.Offered // The number of operations differs by chance.
 		}
 		samples := min(was.Work, was.Throughput) * c.ref.Series.MeasuredSeconds()
@@ -44,6 +47,13 @@ func (c comparison) skippedWork() (all []result.TradeOff) {
 		}
 	}
 	return all
+}
+
+// hasOtherLoad reports whether the strategy asks another question about the named workload.
+func (c comparison) hasOtherLoad(workload string) bool {
+	return slices.ContainsFunc(c.s.OtherQuestion, func(t result.TradeOff) bool {
+		return (t.Kind == result.OtherLoad || t.Kind == result.WorkloadOff) && cmp.Or(t.Subject, workload) == workload
+	})
 }
 
 // smallerRequest returns the amount of data that a request of w asks for, if the strategy has made it smaller
@@ -60,13 +70,6 @@ func (c comparison) smallerRequest(w, was *result.Workload) (amount float64, uni
 // changesWorkload reports whether the strategy and the baseline differ in any of the settings of a workload.
 func (c comparison) changesWorkload(name string, settings ...patch.Path) bool {
 	return slices.ContainsFunc(settings, func(s patch.Path) bool { return c.changes(patch.Workload(name).Join(s)) })
-}
-
-// onlyRegroups reports whether the named workload has other arrival times than in the baseline, but the same
-// mean rate.
-func (c comparison) onlyRegroups(workload string) bool {
-	return c.changesWorkload(workload, "clump", "arrivals") && !c.changes("load") &&
-		!c.changesWorkload(workload, "rate", "read_rate", "steps", "ramp", "on_off", "share")
 }
 
 // isActive reports whether w has any operations.
@@ -101,55 +104,9 @@ func failedWork(s *result.Strategy) (all []result.TradeOff) {
 	return all
 }
 
-// changedTest returns the ways in which the strategy faces more load than the baseline, other faults
-// or another measurement window.
-func (c comparison) changedTest() (all []result.TradeOff) {
-	offered := c.s.Offered
-	for _, was := range c.ref.Workloads {
-		isSameJob := was.Job != nil && !c.changes("load") && !c.changesWorkload(was.Name, "size", "every")
-		if w := c.s.Workload(was.Name); w != nil && (isSameJob || c.onlyRegroups(w.Name)) {
-			offered += was.Offered - w.Offered
-		}
-	}
-	if ifHigher(offered, c.ref.Offered) > 0 {
-		all = append(all, result.TradeOff{Kind: result.MoreLoad, Value: offered / c.ref.Offered})
-	}
-	now, before := faults(c.s), faults(c.ref)
-	for _, name := range slices.Compact(slices.Sorted(slices.Values(slices.Concat(now, before)))) {
-		switch {
-		case !c.changes(patch.Event(name)):
-		case slices.ContainsFunc(c.s.Accounting.Events, func(e result.EventRecord) bool {
-			return e.Event == name && e.Trigger.Action != ""
-		}):
-			all = append(all, result.TradeOff{Kind: result.EventChanged, Subject: name})
-		default:
-			all = append(all, result.TradeOff{Kind: result.EventOff, Subject: name})
-		}
-	}
-	if c.takes(result.TakesMeasurement) {
-		all = append(all, result.TradeOff{Kind: result.WindowChanged})
-	}
-	return all
-}
-
-// faults returns the names of the events that injected a fault in s.
-func faults(s *result.Strategy) (names []string) {
-	for _, e := range s.Accounting.Events {
-		if e.Trigger.IsFault {
-			names = append(names, e.Event)
-		}
-	}
-	return names
-}
-
 // changes reports whether the strategy and the baseline differ in the setting or table at path.
 func (c comparison) changes(path patch.Path) bool {
 	return c.s.DiffersFrom(c.ref, func(changed string, _ result.Means) bool {
 		return path.Contains(patch.Path(changed))
 	})
-}
-
-// takes reports whether the strategy and the baseline differ in a setting that takes the given means.
-func (c comparison) takes(means result.Means) bool {
-	return c.s.DiffersFrom(c.ref, func(_ string, takes result.Means) bool { return takes == means })
 }

@@ -7,8 +7,8 @@
 // a cheap experiment shows to help (screen.go), and the scenario's own strategies. If no cheap one is enough, the
 // search combines several. Every option is a plain run with the scenario's seeds, duration and SLO, and package
 // ranking orders them. Those that are recommended must also pass a retest. A change that is not always
-// safe has a caveat, and one that gives up a guarantee that a workload's purpose needs is not tried. Neither is one
-// that a managed service does not allow, and one for which it needs downtime is a last resort.
+// safe has a caveat. One that changes the question, or gives up a guarantee that a workload's purpose needs, is not
+// tried. Neither is one that a managed service does not allow, and one for which it needs downtime is a last resort.
 //
 // Each option is a strategy that users can paste into their scenario. The search does not try changes
 // that settings cannot express, such as redesigning the data model.
@@ -89,7 +89,8 @@ func (a *advisor) findProblem(strategies ...string) error {
 			}
 		}
 	}
-	a.search = newSearch(a.original, a.try, func(Proposal) bool { return true })
+	load := func(c *Candidate) (*scenario.Settings, error) { return a.load(c, nil) }
+	a.search = newSearch(a.original, Workbench{Load: load, Run: a.try, Allows: func(Proposal) bool { return true }})
 	s := a.original.Result
 	if !needsAdvice(s) && (s.Cause() == nil || len(s.SLO.Unfinished) > 0) {
 		return ErrNoProblem
@@ -100,12 +101,12 @@ func (a *advisor) findProblem(strategies ...string) error {
 // freshSeeds is the offset from the scenario's first seed to those that the search does not use.
 const freshSeeds = 100_000
 
-// try is the [Runner] of the search.
+// try is [Workbench.Run] for the search.
 func (a *advisor) try(all []*Candidate) error {
 	var valid []*Candidate
 	var trials []lab.Trial
 	for _, c := range all {
-		if c.isOwn || a.declare(c) {
+		if c.isOwn() || a.declare(c) {
 			t := c.trial
 			if c.last().mitigation.isVariation && !c.addsCapacity() {
 				t.MaxEvents = stormEvents(a.result)
@@ -120,7 +121,7 @@ func (a *advisor) try(all []*Candidate) error {
 	for i, c := range valid {
 		if results[i] != nil {
 			c.setResult(results[i])
-			c.Result.Caveats = union(a.guessesOf(c), c.Result.Caveats...)
+			c.Result.Caveats = a.guessesOf(c).With(c.Result.Caveats...)
 			a.checkLibrary(c)
 		}
 	}
@@ -136,10 +137,8 @@ func (a *advisor) declare(c *Candidate) bool {
 	}
 	var err error
 	c.trial, err = lab.NewTrial(a.scenario, c.variant())
-	if invalid, ok := errors.AsType[scenario.Errors](
-		err,
-	); ok && len(c.Proposals) == 1 &&
-		!c.last().mitigation.isVariation {
+	invalid, isInvalid := errors.AsType[scenario.Errors](err)
+	if isInvalid && len(c.Proposals) == 1 && !c.last().mitigation.isVariation {
 		a.invalid = append(a.invalid, c.Name+": "+invalid[0].Path+": "+invalid[0].Msg)
 	}
 	return err == nil
@@ -147,7 +146,7 @@ func (a *advisor) declare(c *Candidate) bool {
 
 // variant returns c as a strategy of the scenario.
 func (c *Candidate) variant() scenario.Variant {
-	if c.isOwn {
+	if c.isOwn() {
 		return scenario.Variant{Base: c.Name}
 	}
 	return scenario.Variant{Name: c.Name, Patch: c.Patch()}
@@ -160,8 +159,8 @@ func (a *advisor) checkLibrary(c *Candidate) {
 		defaults = a.screen.defaults
 	}
 	if _, lacking := c.Settings.LibraryOptions(c.changes(), defaults); lacking != nil {
-		c.Result.LastResort = true
-		c.Result.Caveats = union(c.Result.Caveats, c.Settings.LibraryName()+" has no option for "+text.List(lacking))
+		clause := c.Settings.LibraryName() + " has no option for " + text.List(lacking)
+		c.Result.Caveats = c.Result.Caveats.With(result.Caveat{Kind: result.LastResort, Text: clause})
 	}
 }
 
@@ -184,13 +183,13 @@ func withFreshSeeds(t lab.Trial, n int) lab.Trial {
 }
 
 // guessedProcesses returns a caveat if the effect of c depends on a number of client processes that s guesses.
-func (c *Candidate) guessedProcesses(s *scenario.Scenario) []string {
+func (c *Candidate) guessedProcesses(s *scenario.Scenario) result.Caveats {
 	processes, _ := s.Written(c.Name, "client.processes")
 	isPerProcess := slices.ContainsFunc(c.Proposals, func(p Proposal) bool { return p.mitigation.perProcess })
 	if !isPerProcess || processes.Basis != result.Guessed {
 		return nil
 	}
-	return []string{"assumes only " + text.Plural(c.Settings.Client.Processes, "client process")}
+	return result.Caveats{condition("assumes only " + text.Plural(c.Settings.Client.Processes, "client process"))}
 }
 
 // report returns the advice so far.
@@ -206,16 +205,16 @@ func (a *advisor) report() *result.Advice {
 	if a.screen != nil {
 		advice.NotTried = slices.Compact(slices.Sorted(slices.Values(a.screen.notTried)))
 	}
-	for _, p := range a.original.proposals(true) {
-		if p.conflict != "" && needsAdvice(a.original.Result) {
-			advice.RuledOut = append(advice.RuledOut, p.Name+": "+p.conflict)
-		}
+	if needsAdvice(a.original.Result) {
+		advice.RuledOut = a.search.ruledOut
 	}
 	if advice.Provider = a.original.Settings.Provider(); advice.Provider != "" && needsAdvice(a.original.Result) {
 		advice.Disallowed = a.disallowed(advice.Suspects)
 	}
 	leaders := a.search.leaders()
+	var options []*result.Strategy
 	for _, c := range a.search.ranked() {
+		options = append(options, c.Result)
 		m := c.describe()
 		m.Recommended = slices.Contains(leaders, c)
 		m.RestsOnGuess = a.guessesOf(c) != nil
@@ -224,6 +223,7 @@ func (a *advisor) report() *result.Advice {
 		r.Strategies = append(r.Strategies, *c.Result)
 		r.Order = append(r.Order, c.Name)
 	}
+	r.Decision = a.search.baseline.Decide(options)
 	return advice
 }
 
@@ -238,7 +238,7 @@ func (c *Candidate) describe() result.Mitigation {
 		Retest:     c.retest,
 		Moves:      c.moves,
 	}
-	if !c.isOwn {
+	if !c.isOwn() {
 		m.Settings = patch.TOML(patch.Table{Path: patch.Key("strategy", c.Name), Settings: c.Patch()})
 	}
 	if options, _ := c.Settings.LibraryOptions(c.changes(), nil); options != nil {

@@ -88,13 +88,13 @@ func (c adviceCase) check(t *testing.T, read reader) *result.Advice {
 		works := helps && !s.SkipsWork()
 		if works {
 			working = append(working, parts...)
-		} else if helps && s.Caveats != nil {
+		} else if helps && s.Caveats.Catches() != nil {
 			conditional = append(conditional, parts...)
 		}
 		if i < 3 && (s.Improves || helps) {
 			leading = append(leading, parts...)
 		}
-		if c.noFix && works && (s.Caveats == nil || !includesAny(parts, c.works)) {
+		if c.noFix && works && (s.Caveats.Catches() == nil || !includesAny(parts, c.works)) {
 			failf("%s works", m.Name)
 		}
 	}

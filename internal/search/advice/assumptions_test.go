@@ -29,11 +29,12 @@ cases = [{ name = "one tag gets the load" }, { name = "one key gets it", set = [
 		t.Fatal(err)
 	}
 	safe, risky := a.Result.Strategy("remove-hash-tag"), a.Result.Strategy("replica-reads")
-	if !slices.Equal(safe.Caveats, []string{"only if one tag gets the load"}) {
-		t.Errorf("got the caveats %q", safe.Caveats)
+	if !slices.Equal(safe.Caveats.Catches(), []string{"only if one tag gets the load"}) {
+		t.Errorf("got the caveats %q", safe.Caveats.Catches())
 	}
 	isAhead := slices.Index(a.Result.Order, risky.Name) < slices.Index(a.Result.Order, safe.Name)
-	if isAhead || !risky.SLO.IsMet() || !slices.Contains(risky.Caveats, "only if w can tolerate stale reads") {
+	if isAhead || !risky.SLO.IsMet() ||
+		!slices.Contains(risky.Caveats.Catches(), "only if w can tolerate stale reads") {
 		t.Errorf("want replica reads to work, but to come later:\n%s", summary(a))
 	}
 }
@@ -44,8 +45,8 @@ func TestGuessedProcesses(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		got := strings.Join(a.Result.Strategy("local-cache").Caveats, "; ")
-		if strings.Contains(got, "only 2 client processes") != want || a.Result.Lead().Caveats != nil {
+		got := strings.Join(a.Result.Strategy("local-cache").Caveats.Catches(), "; ")
+		if strings.Contains(got, "only 2 client processes") != want || a.Result.Lead().Caveats.Catches() != nil {
 			t.Errorf("with %q, a local cache needs that %q:\n%s", basis, got, summary(a))
 		}
 	}

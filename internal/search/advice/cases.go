@@ -85,19 +85,19 @@ func (a *advisor) searchOtherCases() error {
 	}
 	err := lab.AskEachCase(a.scenario, &a.result.Scenario.Evidence, answersOf(a.report()), ask)
 	for _, c := range a.search.tried {
-		c.Result.Caveats = union(a.guessesOf(c), c.Result.Caveats...)
+		c.Result.Caveats = a.guessesOf(c).With(c.Result.Caveats...)
 	}
 	return err
 }
 
 // guessesOf returns a caveat for each unknown input, unless c works in all of their cases.
-func (a *advisor) guessesOf(c *Candidate) (caveats []string) {
+func (a *advisor) guessesOf(c *Candidate) (caveats result.Caveats) {
 	depends := slices.ContainsFunc(a.otherCases, func(o otherCase) bool {
 		return !worksIn(o.advice, c.describe()) || c.changesGuess(o.set)
 	})
 	for _, in := range a.result.Scenario.Evidence.Inputs {
 		if depends && in.Matters() {
-			caveats = append(caveats, "only if "+in.Cases[0].Name)
+			caveats = caveats.With(condition("only if " + in.Cases[0].Name))
 		}
 	}
 	return caveats
@@ -108,7 +108,8 @@ func answersOf(a *result.Advice) []result.Answer {
 	all := a.Result.Answers()[:1]
 	if lead := a.Result.Lead(); lead != nil && lead.SLO.IsMet() {
 		all = append(all, result.Answer{
-			Strategy: lead.Name, Verdict: result.Pass, Changes: a.Mitigations[0].Changes, Caveats: lead.Caveats,
+			Strategy: lead.Name, Verdict: result.Pass, Changes: a.Mitigations[0].Changes,
+			Caveats: lead.Caveats.Catches(),
 		})
 	}
 	return all

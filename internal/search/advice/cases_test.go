@@ -214,9 +214,9 @@ workload.w = { kind = "queue", protocol = "stream", keys = "s", value_size = "4K
 node = { type = "cache.r7g.large", maxmemory = "2MB" }
 workload.w = { kind = "keys", purpose = "session-store", keys = "s:%d", count = 9000, value_size = "500B",
 	rate = "500/s", mix.set = 1 }`},
-	"untrimmed list": {noFix: true, works: "trim-collections", file: standalone + `node.maxmemory = "2MB"
+	"untrimmed list": {first: "trim-collections", file: standalone + `node.maxmemory = "2MB"
 workload.w = { kind = "keys", keys = "log", type = "list", value_size = "4KB", rate = "200/s", mix.lpush = 1 }`},
-	"untrimmed sorted set": {noFix: true, works: "trim-collections", never: "eviction",
+	"untrimmed sorted set": {first: "trim-collections", never: "eviction",
 		file: standalone + `node.maxmemory = "2MB"
 workload.w = { kind = "keys", keys = "done", type = "zset", value_size = "4KB", rate = "100/s", mix.zadd = 1 }`},
 	"many slow subscribers": {works: "limit-output-buffers compress-values", partial: true,

@@ -189,7 +189,7 @@ func (a *advisor) findCauses() error {
 	}{
 		{variation.mayBeMistake, func() bool { return false }},
 		{variation.isStatedLayout, hasSetting},
-		{func(v variation) bool { return v.row != nil && !v.price().isLastResort }, isExplained},
+		{func(v variation) bool { return v.row != nil && !v.isLastResort() }, isExplained},
 		{func(variation) bool { return true }, isExplained},
 	} {
 		if step.isNeedless() {
@@ -245,29 +245,23 @@ func judge(all []*removal) (suspects []result.Suspect) {
 
 // testFindings returns a removal for each of the leading findings that can be removed. If none suffices alone,
 // it adds a combination of options that removes several.
+//
+// An experiment confirms only what it alone changed. If other findings go away too, it is credited to all of them
+// together, and the diagnosis decides which comes first.
 func (a *advisor) testFindings() (all []*removal, err error) {
 	const maxFindings = 3
 	s := a.original.Result
-	miss := worstMiss(s)
-	for i := range s.Diagnostics {
+	for _, i := range a.suspectedFindings() {
 		d := &s.Diagnostics[i]
-		if len(all) == maxFindings || d.Rule == rule.Unknown || d != s.Cause() && !slices.Contains(d.SLOs, miss.Expr) {
-			continue
-		}
-		if d.CausedBy != "" && slices.ContainsFunc(all, (*removal).isSufficient) {
+		if len(all) == maxFindings || d.CausedBy != "" && slices.ContainsFunc(all, (*removal).isSufficient) {
 			continue
 		}
 		e, err := a.testFinding(d)
 		if err != nil {
 			return nil, err
 		}
-		if e == nil {
-			continue
-		}
-		if same := slices.IndexFunc(all, e.isSameRun); same >= 0 {
-			all[same].Findings = append(all[same].Findings, i)
-		} else {
-			e.Findings = []int{i}
+		if e != nil && !slices.ContainsFunc(all, e.isSameRun) {
+			e.Findings = slices.Compact(slices.Sorted(slices.Values(append(a.findingsGone(e), i))))
 			all = append(all, e)
 		}
 	}
@@ -275,22 +269,42 @@ func (a *advisor) testFindings() (all []*removal, err error) {
 		return all, nil
 	}
 	for _, c := range a.search.ranked() {
-		e := a.newRemoval(result.Suspect{Option: c.Name}, c.Result)
-		for i := range s.Diagnostics {
-			if e.isSufficient() && c.removes(&s.Diagnostics[i]) {
-				e.Findings = append(e.Findings, i)
+		if e := a.newRemoval(result.Suspect{Option: c.Name}, c.Result); e.isSufficient() {
+			e.Findings = slices.DeleteFunc(
+				a.suspectedFindings(),
+				func(i int) bool { return !c.removes(&s.Diagnostics[i]) },
+			)
+			if len(e.Findings) > 1 {
+				return append(all, e), nil
 			}
-		}
-		if e.isSufficient() && len(e.Findings) > 1 {
-			return append(all, e), nil
 		}
 	}
 	return all, nil
 }
 
-// testFinding returns the first experiment that removes d and suffices, or else the most effective one. A finding is
-// removed by changing a setting that it names, by leaving out its workloads, by an option that is aimed at it, or by
-// lowering the load. It returns nil if none of those was possible.
+// suspectedFindings returns the indexes of the original strategy's findings that may explain its worst miss.
+func (a *advisor) suspectedFindings() (indexes []int) {
+	s := a.original.Result
+	miss := worstMiss(s)
+	for i := range s.Diagnostics {
+		if d := &s.Diagnostics[i]; d.Rule != rule.Unknown && (d == s.Cause() || slices.Contains(d.SLOs, miss.Expr)) {
+			indexes = append(indexes, i)
+		}
+	}
+	return indexes
+}
+
+// findingsGone returns the suspected findings that the run of e does not have, apart from mere symptoms.
+func (a *advisor) findingsGone(e *removal) []int {
+	return slices.DeleteFunc(a.suspectedFindings(), func(i int) bool {
+		d := &a.original.Result.Diagnostics[i]
+		return d.CausedBy != "" || !isGone(d, e.outcome)
+	})
+}
+
+// testFinding returns the experiment that suffices and removes the fewest findings besides d, or else the most
+// effective one. A finding is removed by changing a setting that it names, by leaving out its workloads, by an
+// option that is aimed at it, or by lowering the load. It returns nil if none of those was possible.
 func (a *advisor) testFinding(d *result.Diagnostic) (*removal, error) {
 	setting, err := a.testSettings(func(t test) bool { return names(d, t.changes[0].path) && t.changes[0].row != nil })
 	if err != nil {
@@ -326,14 +340,17 @@ func (a *advisor) testFinding(d *result.Diagnostic) (*removal, error) {
 		)
 	}
 	return new(*slices.MaxFunc(all, func(x, y *removal) int {
-		return cmp.Compare(min(sufficient, x.Share), min(sufficient, y.Share))
+		return cmp.Or(
+			cmp.Compare(min(sufficient, x.Share), min(sufficient, y.Share)),
+			cmp.Compare(max(1, len(a.findingsGone(y))), max(1, len(a.findingsGone(x)))),
+		)
 	})), nil
 }
 
 // removes reports whether c has a mitigation from the table that is aimed at d, and d is gone in its run. An option
 // can avoid a node that is down, but that is the trigger itself.
 func (c *Candidate) removes(d *result.Diagnostic) bool {
-	return d.Rule != rule.NodeDown && !c.Result.Refuted && isGone(d, c.Result) &&
+	return d.Rule != rule.NodeDown && !c.Result.IsRefuted() && isGone(d, c.Result) &&
 		slices.ContainsFunc(c.Proposals, func(p Proposal) bool {
 			return slices.Contains(p.mitigation.fixes, d.Rule) && (!p.mitigation.addsCapacity || d.Rule == rule.Load)
 		})
@@ -355,7 +372,7 @@ func (a *advisor) testSettings(matches func(test) bool) (*removal, error) {
 	}
 	tests := slices.DeleteFunc(slices.Clone(a.screen.tests), func(t test) bool {
 		isLuck := !t.isHit && a.relief(t.outcome) >= notable && t.outcome.SLO.IsMet()
-		isHarmful := optionOf(t) >= 0 && ranked[optionOf(t)].Result.Refuted && !t.changes[0].isStated
+		isHarmful := optionOf(t) >= 0 && ranked[optionOf(t)].Result.IsRefuted() && !t.changes[0].isStated
 		return !matches(t) || isLuck || isHarmful
 	})
 	if len(tests) == 0 {

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
-	"time"
 
 	"hotslot/internal/patch"
 )
@@ -12,14 +11,12 @@ import (
 // An edit is the change that a mitigation makes to one scenario. The zero value means that the
 // mitigation does not apply.
 type edit struct {
-	patch        patch.Patch   // main setting first
-	onlyVolatile bool          // it affects only keys that have a TTL
-	staleFor     time.Duration // the typical age limit of the reads that it makes stale; 0 if unknown
-	description  string        // replaces mitigation.change if it is not empty
-	steps        []string      // further instructions, for the settings that the description does not cover
-	caveat       string        // replaces mitigation.caveat if it is not empty
-	isQuestion   bool          // as in [mitigation]
-	tradeOffs    []string      // those that apply only to this scenario
+	patch       patch.Patch // main setting first
+	description string      // replaces mitigation.change if it is not empty
+	steps       []string    // further instructions, for the settings that the description does not cover
+	caveat      string      // replaces mitigation.caveat if it is not empty
+	isQuestion  bool        // as in [mitigation]
+	tradeOffs   []string    // those that apply only to this scenario
 }
 
 // set returns an edit with one setting.

@@ -14,15 +14,23 @@ import (
 // resultFacts lists the decisions in r, one per line and free of any report's wording:
 //
 //	first NAME                  the strategy that leads
+//	beats NAME by TERM          why it precedes the next
+//	NAME caveat: TEXT           a caveat other than a side effect
 //	pass NAME                   the verdict on a strategy; likewise fail and inconclusive
 //	NAME costs KIND [SUBJECT]   a trade-off
 func resultFacts(r *result.Result) (facts []string) {
 	if lead := r.Lead(); lead != nil {
 		facts = append(facts, "first "+lead.Name)
 	}
+	if d := r.Decision; d != nil {
+		facts = append(facts, fmt.Sprint("beats ", d.RunnerUp, " by ", d.Term))
+	}
 	for _, s := range r.Ordered() {
 		facts = append(facts, fmt.Sprint(s.SLO.Verdict, " ", s.Name))
-		for _, t := range s.TradeOffs {
+		for _, caveat := range s.Caveats.Catches() {
+			facts = append(facts, s.Name+" caveat: "+caveat)
+		}
+		for _, t := range slices.Concat(s.OtherQuestion, s.TradeOffs) {
 			facts = append(facts, strings.TrimSpace(fmt.Sprint(s.Name, " costs ", t.Kind, " ", t.Subject)))
 		}
 	}
@@ -44,7 +52,7 @@ const shortlist = 6
 //	second NAME                 that alternative
 //	refuted NAME                likewise last-resort
 //	NAME sets PATH = VALUE      a line to paste
-//	NAME does: TEXT             an instruction; likewise caveat
+//	NAME does: TEXT             an instruction
 func adviceFacts(a *result.Advice) []string {
 	facts := resultFacts(a.Result)
 	add := func(format string, args ...any) { facts = append(facts, fmt.Sprintf(format, args...)) }
@@ -66,7 +74,7 @@ func adviceFacts(a *result.Advice) []string {
 	for i, m := range a.Mitigations {
 		s := a.Result.Strategy(m.Name)
 		add("tried %s %s", m.Name, s.SLO.Verdict)
-		if i >= shortlist && !m.Recommended && !s.Refuted {
+		if i >= shortlist && !m.Recommended && !s.IsRefuted() {
 			facts = slices.DeleteFunc(facts, func(f string) bool { return f == fmt.Sprint(s.SLO.Verdict, " ", m.Name) })
 		}
 		if m.Recommended {
@@ -75,10 +83,10 @@ func adviceFacts(a *result.Advice) []string {
 		if m.Recommended && i > 0 {
 			add("second %s", m.Name)
 		}
-		if s.Refuted {
+		if s.IsRefuted() {
 			add("refuted %s", m.Name)
 		}
-		if s.LastResort {
+		if s.Caveats.Has(result.LastResort) {
 			add("last-resort %s", m.Name)
 		}
 		for line := range strings.Lines(m.Settings) {
@@ -88,9 +96,6 @@ func adviceFacts(a *result.Advice) []string {
 		}
 		for _, change := range m.Changes {
 			add("%s does: %s", m.Name, change)
-		}
-		for _, caveat := range s.Caveats {
-			add("%s caveat: %s", m.Name, caveat)
 		}
 	}
 	return facts

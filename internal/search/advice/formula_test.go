@@ -13,6 +13,11 @@ import (
 	"hotslot/sim/fault"
 )
 
+const (
+	ms  = time.Millisecond
+	sec = time.Second
+)
+
 // A formula stands in for the simulator, so that a test knows the right answer of a search.
 type formula func(r run) outcome
 
@@ -77,6 +82,7 @@ func (f formula) simulate(ctx context.Context, s *scenario.Scenario, _ experimen
 			continue
 		}
 		t := result.Threshold{Condition: limit.Condition, Limit: limit.Low, Value: result.Number(value)}
+		t.Values = []float64{value}
 		t.Verdict = result.Pass
 		if t.IsExceededBy(value) {
 			t.Verdict, st.SLO.Verdict = result.Fail, result.Fail

@@ -2,7 +2,6 @@ package advice
 
 import (
 	"cmp"
-	"fmt"
 	"slices"
 	"strings"
 
@@ -12,7 +11,6 @@ import (
 	"hotslot/internal/scenario/catalog"
 	"hotslot/internal/text"
 	"hotslot/result"
-	"hotslot/workloads"
 )
 
 // A mitigation is one row of the table of known fixes. The prose fields appear in reports
@@ -23,14 +21,13 @@ type mitigation struct {
 	fixes causes // causes that it removes
 	eases causes // causes that it only works around, by adding capacity or hiding the symptom
 
-	givesUp       guarantees // what the workloads that it affects can no longer rely on
-	perProcess    bool       // it saves less when the same load comes from more client processes
-	addsCapacity  bool       // it takes more or larger machines
-	inApplication bool       // it changes the application, although the scenario describes that part as an event
-	isQuestion    bool       // it changes what the application does, so a capacity review cannot count on it
-	isLastResort  bool       // see [result.Strategy.LastResort]
-	isVariation   bool       // it is not in the table, but stands for a [variation]
-	asksForLess   bool       // it leaves out only the work that its caveat calls unnecessary
+	perProcess    bool // it saves less when the same load comes from more client processes
+	addsCapacity  bool // it takes more or larger machines
+	inApplication bool // it changes the application, although the scenario describes that part as an event
+	isQuestion    bool // it changes what the application does, so a capacity review cannot count on it
+	risksData     bool // its caveat is about losing data
+	isVariation   bool // it is not in the table, but stands for a [variation]
+	asksForLess   bool // it leaves out only the work that its caveat calls unnecessary
 
 	when     string // preconditions, which apply checks
 	change   string // what to do, as an instruction
@@ -44,16 +41,14 @@ type mitigation struct {
 
 type causes []result.Rule
 
-type guarantees = []workloads.Guarantee
-
 // A topic is a section of the table.
 type topic struct {
 	title string
 	rows  []mitigation
 }
 
-// table lists all mitigations. Of those that rank the same, the first is listed first, so the
-// usual fix for a cause precedes the less common ones.
+// table lists all mitigations. A row need not declare the guarantees that it gives up, because package diff finds
+// them in its settings.
 var table = []topic{
 	{"Hot keys and hash tags", keyMitigations},
 	{"Commands and values", commandMitigations},
@@ -72,21 +67,22 @@ type Proposal struct {
 	Name        string      // such as "remove-hash-tag"
 	Description string      // an instruction, such as "remove the {acme} hash tag"
 	Settings    patch.Patch // main setting first
-	TradeOff    string      // what it costs beyond what a simulation measures; may be empty
-	Caveats     []string    // see [result.Strategy.Caveats]
-	IsQuestion  bool        // it changes what the application does, as reading fewer fields does
-	Generic     bool        // it adds capacity or hides the symptom instead of removing a cause
+	Caveats     result.Caveats
+	IsQuestion  bool // it changes what the application does, as reading fewer fields does
+	Generic     bool // it adds capacity or hides the symptom instead of removing a cause
 
 	mitigation *mitigation
 	problem    problem
-	row        int    // position in the table
-	conflict   string // why the purpose of a workload rules it out, if it does
+	isOwn      bool // it is a strategy of the scenario, which may have the name of a mitigation
 	permission catalog.Permission
 }
 
+// main returns the setting that is the point of p. The others only support it.
+func (p Proposal) main() patch.Path { return p.Settings[0].Path }
+
 // proposals returns the mitigations that apply to c, which has been simulated, in the order of the table.
 func (c *Candidate) proposals(isSized bool) (all []Proposal) {
-	suspects, row := suspects(c.Result), 0
+	suspects := suspects(c.Result)
 	if c.culprit != nil {
 		cause := cmp.Or(c.Result.Cause(), &result.Diagnostic{Rule: rule.Unknown})
 		isNamed := func(w result.Ref) bool { return slices.Contains(cause.Subjects, w) }
@@ -104,16 +100,12 @@ func (c *Candidate) proposals(isSized bool) (all []Proposal) {
 			}
 		}
 	}
+	base := problem{Settings: c.Settings, outcome: c.Result, isSized: isSized}
 	for _, t := range table {
 		for i := range t.rows {
-			if p, ok := t.rows[i].propose(
-				problem{Settings: c.Settings, outcome: c.Result, isSized: isSized},
-				suspects,
-			); ok {
-				p.row = row
+			if p, ok := t.rows[i].propose(base, suspects); ok {
 				all = append(all, p)
 			}
-			row++
 		}
 	}
 	return all
@@ -174,7 +166,7 @@ func (m *mitigation) proposeForBusyNode(base problem) (Proposal, bool) {
 	}
 	for _, w := range busy.Workloads {
 		load := &result.Diagnostic{Rule: rule.Load, Subjects: []result.Ref{{Kind: result.WorkloadRef, Name: w}}}
-		if p, ok := m.adapt(base.withCause(load)); ok && !p.isRuledOut() {
+		if p, ok := m.adapt(base.withCause(load)); ok && !p.isDisallowed() {
 			p.Generic = true
 			return p, true
 		}
@@ -199,67 +191,35 @@ func (m *mitigation) adapt(p problem) (Proposal, bool) {
 		Name:        m.name,
 		Description: strings.Join(union([]string{cmp.Or(e.description, m.change)}, e.steps...), "; "),
 		Settings:    e.patch,
-		TradeOff:    strings.Join(union(union(nil, m.tradeOff), e.tradeOffs...), "; "),
-		Caveats:     union(nil, cmp.Or(e.caveat, m.caveat), p.repeatedWrite(e)),
 		IsQuestion:  m.isQuestion || e.isQuestion,
 		mitigation:  m,
 		problem:     p,
 	}
-	proposal.checkGuarantees(e)
+	catch := result.Caveat{Kind: m.caveatKind(), Text: cmp.Or(e.caveat, m.caveat)}
+	proposal.Caveats = proposal.Caveats.With(catch, p.repeatedWrite(e))
+	for _, tradeOff := range append([]string{m.tradeOff}, e.tradeOffs...) {
+		proposal.Caveats = proposal.Caveats.With(result.Caveat{Kind: result.SideEffect, Text: tradeOff})
+	}
 	proposal.checkProvider()
 	return proposal, true
 }
 
-// dispensable says when data can do without a guarantee. Each phrase follows the name of a workload.
-var dispensable = map[workloads.Guarantee]string{
-	workloads.FreshReads:       "can tolerate stale reads",
-	workloads.WholeKeys:        "is not a lock, a limit or an ID",
-	workloads.WholeCollections: "needs no atomicity across a collection",
-	workloads.Retention:        "can lose old data",
-	workloads.Durability:       "can lose writes in a crash",
+func (m *mitigation) caveatKind() result.CaveatKind {
+	if m.risksData {
+		return result.DataRisk
+	}
+	return result.Conditional
 }
 
-// checkGuarantees compares what the mitigation gives up with what the workloads are for. It sets the
-// conflict if e affects a workload that needs one of those guarantees, and adds a caveat
-// if it affects one whose purpose is unknown.
-//
-// A client setting applies to all simulated workloads, but an application can limit it to the culprit. That
-// too is a caveat.
-func (p *Proposal) checkGuarantees(e edit) {
-	var unknown, conditions []string
-	for _, g := range p.mitigation.givesUp {
-		conditions = append(conditions, dispensable[g])
-		for i := range p.problem.Workloads {
-			switch w := &p.problem.Workloads[i]; {
-			case !e.affects(w, g):
-			case w.Purpose == "":
-				unknown = union(unknown, w.Name)
-			case !slices.Contains(workloads.Needs[w.Purpose], g):
-			case e.sets("client") && !slices.Contains(p.problem.culprits(), w):
-				p.Caveats = union(p.Caveats, w.Name+" needs a separate client without this change")
-			default:
-				p.conflict = fmt.Sprintf("%s is a %s, which needs %s", w.Name, w.Purpose, g)
-			}
-		}
-	}
-	if unknown == nil || p.mitigation.caveat != "" { // The row's own caveat is more specific.
-		return
-	}
-	if e.staleFor > 0 {
-		conditions = []string{"can tolerate reads about " + inWords(e.staleFor) + " old"}
-		p.TradeOff = strings.Join(e.tradeOffs, "; ") // The row's trade-off would only repeat the caveat.
-	}
-	subject := text.List(unknown)
-	if len(unknown) > 1 {
-		subject = "each of " + subject
-	}
-	p.Caveats = union(p.Caveats, "only if "+subject+" "+strings.Join(conditions, ", and "))
+// condition returns a caveat of the usual kind.
+func condition(clause string) result.Caveat {
+	return result.Caveat{Kind: result.Conditional, Text: clause}
 }
 
 // side returns where the change is made.
 func (p Proposal) side() result.Side {
 	inApplication := []result.Means{result.TakesApplication, result.TakesClient, result.TakesWorkers}
-	isOnServers := !p.mitigation.inApplication && !slices.Contains(inApplication, scenario.Takes(p.Settings[0].Path))
+	isOnServers := !p.mitigation.inApplication && !slices.Contains(inApplication, scenario.Takes(p.main()))
 	configuresClient := func(s patch.Change) bool { return scenario.Takes(s.Path) == result.TakesClient }
 	switch {
 	case isOnServers && !slices.ContainsFunc(p.Settings, configuresClient):
@@ -290,26 +250,12 @@ func (p Proposal) workloads() (names []string) {
 	return names
 }
 
-// affects reports whether e changes how far w can rely on g.
-func (e edit) affects(w *scenario.Workload, g workloads.Guarantee) bool {
-	switch {
-	case e.sets("workload"):
-		inherits := w.PartOf != "" && e.sets(patch.Workload(w.PartOf))
-		return inherits || e.sets(patch.Workload(w.Name))
-	case e.sets("client") && g == workloads.Durability:
-		return readShare(w) < 1
-	case e.sets("client"):
-		return readShare(w) > 0
-	}
-	return !e.onlyVolatile || !w.TTL.IsZero()
-}
-
 // stronger returns p with a larger amount, and reports whether there is one.
 func (p Proposal) stronger() (Proposal, bool) {
 	for next := p.problem; next.strength < maxStrength; {
 		next.strength++
-		if q, ok := p.mitigation.adapt(next); ok && !q.isRuledOut() && !q.Settings.Equal(p.Settings) {
-			q.Name, q.Generic, q.row = p.Name, p.Generic, p.row
+		if q, ok := p.mitigation.adapt(next); ok && !q.isDisallowed() && !q.Settings.Equal(p.Settings) {
+			q.Name, q.Generic = p.Name, p.Generic
 			return q, true
 		}
 	}

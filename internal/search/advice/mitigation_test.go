@@ -130,12 +130,15 @@ func TestEveryCommandAndKind(t *testing.T) {
 				suspects = append(suspects, result.Diagnostic{Rule: rule})
 			}
 			p, ok := m.propose(base, suspects)
-			if !ok || p.conflict != "" || m.name == "slower-polling" && name != "lock" {
+			if !ok || m.name == "slower-polling" && name != "lock" {
+				continue
+			}
+			c := &Candidate{Name: m.name, Proposals: []Proposal{p}}
+			if !a.search.prepare(c) {
 				continue
 			}
 			total++
 			tried[m.name]++
-			c := &Candidate{Name: m.name, Proposals: []Proposal{p}}
 			if err := a.try([]*Candidate{c}); err != nil || c.Result == nil {
 				t.Errorf("%s on %s: %v %v", m.name, name, err, a.invalid)
 				continue
@@ -205,10 +208,10 @@ func TestReadsFromReplicas(t *testing.T) {
 	)
 	for _, name := range []string{"replica-reads", "more-read-replicas", "same-zone-reads"} {
 		if p, ok := proposalFor(t, name, reads); !ok || p.IsQuestion {
-			t.Errorf("%s without cursors: proposed %t, assuming %q", name, ok, p.Caveats)
+			t.Errorf("%s without cursors: proposed %t, assuming %q", name, ok, p.Caveats.Catches())
 		}
-		if p, _ := proposalFor(t, name, reads+scans); !slices.Contains(p.Caveats, "only if "+pinnedCursors) {
-			t.Errorf("%s with cursors: the condition is %q", name, p.Caveats)
+		if p, _ := proposalFor(t, name, reads+scans); !slices.Contains(p.Caveats.Catches(), "only if "+pinnedCursors) {
+			t.Errorf("%s with cursors: the condition is %q", name, p.Caveats.Catches())
 		}
 		p, _ := proposalFor(t, name, reads+blocked)
 		if e := (edit{patch: p.Settings}); !e.sets("workload.w.read_from") || e.sets("workload.b") || e.sets("client") {

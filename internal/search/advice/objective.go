@@ -76,49 +76,28 @@ func (a *advisor) symptom(s *result.Strategy) *result.Measurement {
 }
 
 // relief returns how much of the original strategy's problem is gone in s, from 0 to 1. That is the share of the way
-// from its symptom to the limit or, if it misses nothing, to 0.
+// from its symptom to the limit or, if it misses nothing, to 0. It is 0 unless the symptom is clearly better.
 func (a *advisor) relief(s *result.Strategy) float64 {
-	const noise = 0.2 // A smaller change proves nothing, even if it crosses the limit.
 	was := a.original.Result
 	worst := worstMiss(was)
 	before, after := a.symptom(was), a.symptom(s)
-	// One run can lose a thousand times as many writes as the next, so fewer of them prove nothing.
-	losesWrites := worst != nil && worst.Caps(metric.LostWrites) && s.Cost.LostWrites > float64(worst.Limit)
-	isStillDown := len(was.Uncovered) > 0 && len(s.Uncovered) > 0 && !s.SLO.IsMet()
-	isUnmeasured := before == nil || after == nil || after.Never || !was.Idle && s.NoOperations()
-	hangsInstead := worst != nil && worst.Caps(metric.ErrorsRate) && s.Overloaded && s.Unanswered() > was.Unanswered()/2
-	if isUnmeasured || losesWrites || hangsInstead || isStillDown || failsMore(s, was) {
+	if before == nil || after == nil || after.Never || !was.Idle && s.NoOperations() {
 		return 0
 	}
+	change := ranking.Difference(a.result.Indicator.Metric.ID, false, []float64{before.Value}, []float64{after.Value})
 	limit := 0.0
-	if worst != nil && !worst.Caps(metric.Overloaded) {
-		limit = float64(worst.Limit)
+	if worst != nil {
+		change, limit = ranking.Objective(worst, was, s), float64(worst.Limit)
 	}
-	switch change := math.Abs(before.Value - after.Value); {
-	case (before.Never || before.AtLeast && !after.AtLeast) && isMissed(s, worst.Quantity):
-		return 0.5 // There is no distance to measure the gain by.
-	case before.Never, before.AtLeast && !after.AtLeast:
-		return 1
-	case change < noise*max(before.Value, after.Value) && !(s.SLO.IsMet() && change > noise/2*before.Value):
+	// One run can lose a thousand times as many writes as the next, so fewer of them prove nothing.
+	losesWrites := worst != nil && worst.Caps(metric.LostWrites) && s.Cost.LostWrites > limit
+	switch hasNoDistance := before.Never || before.AtLeast; {
+	case change != result.IsBetter, losesWrites:
 		return 0
-	case worst == nil && !needsAdvice(s) && after.Value < before.Value:
+	case hasNoDistance && isMissed(s, worst.Quantity):
+		return 0.5
+	case hasNoDistance, worst == nil && !needsAdvice(s):
 		return 1
 	}
 	return max(0, min(1, (before.Value-after.Value)/(before.Value-limit)))
-}
-
-// failsMore reports whether now seems to have a better latency than before only because more operations fail, which
-// latency leaves out. It returns false if the scenario says that this many may fail.
-func failsMore(now, before *result.Strategy) bool {
-	const factor, usuallyFew = 1.2, 0.001
-	isAboutLatency, few := before.SLO.Distance <= 1, usuallyFew
-	for _, t := range before.SLO.Thresholds {
-		if t.Quantity.IsLatency() && isMissed(before, t.Quantity) {
-			isAboutLatency = true
-			few = min(few, (1-t.Quantity.Metric.Info().Quantile)/2) // So many are enough to move the percentile.
-		}
-	}
-	limit := now.SLO.Find(result.Quantity{Metric: metric.ErrorsRate})
-	isAllowed := limit != nil && !limit.IsDefault && limit.Verdict == result.Pass
-	return isAboutLatency && !isAllowed && now.Errors.Rate > max(few, factor*before.Unanswered())
 }

@@ -230,39 +230,15 @@ func (p *problem) targets(kind fault.SelectorKind) bool {
 	})
 }
 
-// readShare returns the share of w's operations that a replica could serve.
-func readShare(w *scenario.Workload) float64 {
-	switch w.Kind {
-	case workloads.KindCounter:
-		if w.Workers > 0 || w.ReadRate == 0 {
-			return 0
-		}
-		return w.ReadRate / (w.ReadRate + w.Rate)
-	case workloads.KindRecorded:
-		return 1 // unknown, so let the simulation decide
-	}
-	return shareOf(w, func(c wire.Command) bool { return !c.Writes() && !c.Publishes() && !c.Blocks() })
-}
-
 // notableShare is the share of a workload's operations from which it is worth offloading them.
 const notableShare = 0.3
 
 // isReadHeavy reports whether enough of w's operations are reads for offloading them to matter.
-func isReadHeavy(w *scenario.Workload) bool { return readShare(w) >= notableShare }
+func isReadHeavy(w *scenario.Workload) bool { return w.ReadShare() >= notableShare }
 
 // isCacheable reports whether w is read-heavy and its reads can use a local cache.
 func isCacheable(w *scenario.Workload) bool {
 	return isReadHeavy(w) && (w.Sent() == nil || sends(w, wire.Command.IsCacheable))
-}
-
-// shareOf returns the share of w's operations whose command satisfies f.
-func shareOf(w *scenario.Workload, f func(wire.Command) bool) (share float64) {
-	for _, s := range w.NamedCommands() {
-		if c, ok := w.Lookup(s.Command); ok && f(c) {
-			share += s.Share
-		}
-	}
-	return share
 }
 
 // sends reports whether w sends a command that satisfies f.

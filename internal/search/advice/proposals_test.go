@@ -1,13 +1,14 @@
 package advice
 
 import (
+	"errors"
 	"os"
 	"slices"
 	"strings"
 	"testing"
 
 	"hotslot/internal/patch"
-	"hotslot/internal/run/experiment"
+	"hotslot/internal/run/lab"
 	"hotslot/internal/scenario"
 	"hotslot/result"
 )
@@ -19,16 +20,15 @@ func runAndPropose(t *testing.T, text string) (*result.Strategy, map[string]Prop
 	if err != nil {
 		t.Fatal(err)
 	}
-	r, err := experiment.Run(t.Context(), s, experiment.Options{})
-	if err != nil {
+	a := &advisor{ctx: t.Context(), lab: lab.New(lab.Options{}), scenario: s}
+	if err := a.findProblem(s.Strategies[len(s.Strategies)-1].Name); err != nil && !errors.Is(err, ErrNoProblem) {
 		t.Fatal(err)
 	}
-	last := len(s.Strategies) - 1
-	c := &Candidate{Settings: &s.Strategies[last].Settings, Result: &r.Strategies[last]}
+	c := a.original
 	all := map[string]Proposal{}
 	for _, p := range slices.Concat(append(c.namedSettings(), c.proposals(true))...) {
-		if p.conflict == "" {
-			all[p.Name] = p
+		if option := a.search.combine(nil, p); a.search.prepare(option) {
+			all[p.Name] = *option.last()
 		}
 	}
 	return c.Result, all
@@ -66,10 +66,10 @@ func TestProposalsInPlainRuns(t *testing.T) {
 			}
 			before, all := runAndPropose(t, string(text))
 			p, ok := all[test.mitigation]
-			if !ok || p.Caveats != nil {
-				t.Fatalf("%s: proposed %t, on the condition %q", test.mitigation, ok, p.Caveats)
+			if !ok || p.Caveats.Catches() != nil {
+				t.Fatalf("%s: proposed %t, on the condition %q", test.mitigation, ok, p.Caveats.Catches())
 			}
-			if balance, ok := all["balance-slots"]; ok && p.Name == "spread-burst" && balance.Caveats == nil {
+			if balance, ok := all["balance-slots"]; ok && p.Name == "spread-burst" && balance.Caveats.Catches() == nil {
 				t.Error("balance-slots takes it for granted that the next burst has the same tag")
 			}
 			strategy := patch.TOML(patch.Table{Path: "strategy.changed", Settings: p.Settings})
@@ -104,7 +104,7 @@ func TestProposalsRestOnDeclaredFacts(t *testing.T) {
 			for name, want := range test.conditions {
 				got := absent
 				if p, ok := all[name]; ok {
-					got = strings.Join(p.Caveats, "; ")
+					got = strings.Join(p.Caveats.Catches(), "; ")
 				}
 				if !strings.Contains(got, want) || want == "" && got != "" {
 					t.Errorf("%s on %s with %q: got %q, want %q", name, key, test.workload, got, want)

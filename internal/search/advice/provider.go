@@ -18,17 +18,14 @@ func (p *Proposal) checkProvider() {
 	switch p.permission.Access {
 	case catalog.WithDowntime:
 		caveat := "needs downtime on " + provider + ", where it " + p.permission.Procedure
-		p.Caveats = union([]string{caveat}, p.Caveats...)
+		p.Caveats = p.Caveats.With(result.Caveat{Kind: result.LastResort, Text: caveat})
 	case catalog.Undocumented:
-		p.Caveats = union(p.Caveats, "only if "+provider+" allows it on an existing cluster")
+		p.Caveats = p.Caveats.With(condition("only if " + provider + " allows it on an existing cluster"))
 	}
 }
 
 // isDisallowed reports whether the managed service offers no way to make the change.
 func (p Proposal) isDisallowed() bool { return p.permission.Access == catalog.Never }
-
-// isRuledOut reports whether the managed service or the purpose of a workload forbids p.
-func (p Proposal) isRuledOut() bool { return p.conflict != "" || p.isDisallowed() }
 
 // procedure returns how the managed service makes the change online. It returns "" if naming a parameter says as much.
 func (c *Candidate) procedure(p Proposal) string {
@@ -68,7 +65,8 @@ func (a *advisor) disallowed(suspects []result.Suspect) (all []string) {
 	}
 	cause := cmp.Or(a.original.Result.Cause(), new(result.Diagnostic))
 	for _, p := range a.original.proposals(true) {
-		if p.isDisallowed() && p.conflict == "" && !p.Generic && p.problem.cause.Rule == cause.Rule {
+		isUsual := !p.Generic && p.problem.cause.Rule == cause.Rule
+		if p.isDisallowed() && isUsual && a.search.prepare(a.search.combine(nil, p)) {
 			add(p.mitigation.change, p.Settings)
 		}
 	}

@@ -84,7 +84,8 @@ func TestManagedClusters(t *testing.T) {
 				t.Errorf("%s is an option: %s", test.untried, summary(a))
 			}
 			isLastResort := func(m result.Mitigation) bool {
-				return m.Name == test.lastResort && !m.Recommended && a.Result.Strategy(m.Name).LastResort
+				return m.Name == test.lastResort && !m.Recommended &&
+					a.Result.Strategy(m.Name).Caveats.Has(result.LastResort)
 			}
 			if test.lastResort != "" && !slices.ContainsFunc(a.Mitigations, isLastResort) {
 				t.Errorf("%s is not a last resort: %s", test.lastResort, summary(a))

@@ -102,11 +102,11 @@ func checkMarks(t *testing.T, r *result.Result, report string) {
 	verdicts := map[string]result.Verdict{"✓": result.Pass, "✗": result.Fail, "?": result.Inconclusive}
 	for i, s := range r.Ordered() {
 		want := s.SLO.Verdict
-		if s.Refuted {
+		if s.IsRefuted() {
 			want = result.Fail
 		}
 		row := regexp.MustCompile(`(?m)^([✓✗?]) +` + s.Name + `( |$)`).FindStringSubmatch(report)
-		isRequired := len(r.Strategies) > 1 && (i <= shortlist || s.Refuted)
+		isRequired := len(r.Strategies) > 1 && (i <= shortlist || s.IsRefuted())
 		if row == nil && isRequired || row != nil && verdicts[row[1]] != want {
 			t.Errorf("the row of %s starts with %q, but its verdict is %s", s.Name, row, want)
 		}
@@ -132,7 +132,7 @@ func checkRecommendations(t *testing.T, a *result.Advice, report string) {
 		}
 		want = append(want, label+sides[m.Side]+" ("+m.Name+")")
 		label = "OR "
-		caveats := a.Result.Strategy(m.Name).Caveats
+		caveats := a.Result.Strategy(m.Name).Caveats.Catches()
 		if caveats != nil && !strings.Contains(report, "Caveat: "+strings.Join(caveats, "; ")) {
 			t.Errorf("the report lacks the caveats of %s", m.Name)
 		}

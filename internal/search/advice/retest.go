@@ -36,7 +36,7 @@ func (a *advisor) retest(c *Candidate) error {
 	for _, test := range []func(*Candidate) (string, error){a.compareRecoveries, a.rerun} {
 		failure, err := test(c)
 		if lab.CannotRun(err) {
-			c.Result.Caveats = union(c.Result.Caveats, "too large to retest")
+			c.Result.Caveats = c.Result.Caveats.With(condition("too large to retest"))
 		} else if err != nil {
 			return err
 		}
@@ -121,7 +121,7 @@ func (a *advisor) compareRecoveries(c *Candidate) (failure string, err error) {
 				text.Seconds(change.After.Seconds), text.Seconds(change.Before.Seconds))
 		}
 	}
-	c.Result.Caveats = union(c.Result.Caveats, slower)
+	c.Result.Caveats = c.Result.Caveats.With(condition(slower))
 	return "", nil
 }
 

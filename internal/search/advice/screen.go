@@ -134,22 +134,10 @@ func (a *advisor) load(base *Candidate, p patch.Patch) (*scenario.Settings, erro
 	return t.Settings(), nil
 }
 
-// runAll simulates trials. The outcome is nil for those that cannot run.
+// runAll is [lab.Lab.Outcomes] for the search. It returns the cause if that has been canceled.
 func (a *advisor) runAll(trials ...lab.Trial) ([]*result.Strategy, error) {
-	results, err := a.lab.Run(a.ctx, trials...)
-	if lab.CannotRun(err) {
-		err = nil
-	}
-	if err := cmp.Or(context.Cause(a.ctx), err); err != nil {
-		return nil, err
-	}
-	outcomes := make([]*result.Strategy, len(trials))
-	for i, r := range results {
-		if r != nil && !r.Partial {
-			outcomes[i] = &r.Strategies[0]
-		}
-	}
-	return outcomes, nil
+	outcomes, err := a.lab.Outcomes(a.ctx, trials...)
+	return outcomes, cmp.Or(context.Cause(a.ctx), err)
 }
 
 // findHits is the [screener] of [Find].
@@ -180,8 +168,8 @@ func (s *screen) findHits(base *Candidate, isThorough bool) (fixes [][]Proposal,
 	for _, t := range tests {
 		// Removing one of two causes is a step forward, even if the other keeps the metrics as bad as they were.
 		d := t.changes[0].namedBy
-		isStep := d != nil && isOvertaken(d, round.before, t.outcome) && !round.helps(t.outcome, round.before) &&
-			!failsMore(t.outcome, round.before) && t.outcome.SLO.Distance <= round.before.SLO.Distance
+		isStep := d != nil && isOvertaken(d, round.before, t.outcome) &&
+			round.progress(round.before, t.outcome) == result.IsSame
 		if fix := round.propose(t); (t.isHit || isStep) && fix != nil && !round.outlastsPartition(t) {
 			fixes = append(fixes, fix)
 		}
@@ -242,7 +230,6 @@ func (r *round) affordable(isThorough bool) (all []variation) {
 // tryEach returns the best test of each variation. It starts with the most distant number, because if that makes no
 // difference, neither would the others.
 func (r *round) tryEach(all []variation) ([]test, error) {
-	const same = 1.1
 	var extremes, others []test
 	for _, v := range all {
 		extremes = append(extremes, test{changes: []variation{v.startingAt(len(v.values) - 1)}})
@@ -251,8 +238,7 @@ func (r *round) tryEach(all []variation) ([]test, error) {
 		return nil, err
 	}
 	for i, v := range all {
-		now, was := extremes[i].outcome, r.before.SLO.Distance
-		isInert := now != nil && !extremes[i].isHit && max(now.SLO.Distance, was) < same*min(now.SLO.Distance, was)
+		isInert := r.progress(r.before, extremes[i].outcome) == result.IsSame
 		for j, to := range v.values[:len(v.values)-1] {
 			if !isInert || !isNumber(to) || to == r.defaults.Get(v.path) {
 				others = append(others, test{changes: []variation{v.startingAt(j)}})
@@ -280,7 +266,7 @@ func (r *round) tryTogether(variations []variation) ([]test, error) {
 	var all []variation
 	for _, v := range variations {
 		i := slices.Index(v.values, r.defaults.Get(v.path))
-		if i >= 0 && v.row != nil && !v.price().isLastResort {
+		if i >= 0 && v.row != nil && !v.isLastResort() {
 			all = append(all, v.startingAt(i))
 		}
 	}
@@ -339,32 +325,17 @@ func (r *round) simulate(tests []test) error {
 	}
 	outcomes, err := r.runAll(trials...)
 	for i, outcome := range outcomes {
-		valid[i].outcome, valid[i].isHit = outcome, outcome != nil && r.helps(outcome, r.before)
+		valid[i].outcome, valid[i].isHit = outcome, r.progress(r.before, outcome) == result.IsBetter
 	}
 	return err
 }
 
-// helps reports whether a change has improved on the outcome before it by more than noise, and not merely by
-// failing more requests.
-func (r *round) helps(now, before *result.Strategy) bool {
-	const mayRemain, marginal, noise = 0.6, 1.2, 0.85
-	if failsMore(now, before) {
-		return false
+// progress says whether a change has improved on the outcome before it. The outcome is nil if it could not run.
+func (r *round) progress(before, now *result.Strategy) result.Difference {
+	if now == nil {
+		return result.IsWorse
 	}
-	if before.SLO.Distance <= 1 {
-		in := r.result.Indicator
-		low, high := ranking.Measure(now, in.Metric), ranking.Measure(before, in.Metric)
-		if in.HigherIsBetter {
-			low, high = high, low
-		}
-		return r.original.Result.SLO.Distance <= 1 && now.SLO.Distance <= 1 && low < mayRemain*high
-	}
-	is, was := r.symptom(now), r.symptom(before)
-	isSimilar := is != nil && was != nil && min(is.Value, was.Value) > noise*max(is.Value, was.Value)
-	isCloser := now.SLO.Distance-1 <= mayRemain*(before.SLO.Distance-1)
-	// Next to other misses that nothing can fix, ending a small one hardly changes the distance.
-	endsMiss := r.missesTheSame(before) && !r.missesTheSame(now) && now.SLO.Distance < before.SLO.Distance
-	return isCloser && (before.SLO.Distance >= marginal || !isSimilar) || endsMiss && !isSimilar
+	return r.search.baseline.Progress(before, now)
 }
 
 // isEnoughFirst orders the tests that meet the SLO before the other hits, and those before the rest. The nearest value
@@ -390,7 +361,7 @@ func compareTests(a, b test) int {
 // other shards. A run that lacks the problem says nothing. Neither does a victim for which no hit helps, such as
 // the only node that matters.
 func (r *round) rejectLuck(tests []test) error {
-	const fewestSeeds, mostSeeds = 2, 8
+	const fewestSeeds = 2
 	var hits []*test
 	for i := range tests {
 		if v := tests[i].changes[0]; tests[i].isHit && len(hits) >= maxHits && !v.isNominated() {
@@ -404,22 +375,24 @@ func (r *round) rejectLuck(tests []test) error {
 	if hits == nil {
 		return nil
 	}
-	controls := []lab.Trial{withFreshSeeds(r.control, min(mostSeeds, max(fewestSeeds, r.control.Seeds)))}
+	controls := []lab.Trial{withFreshSeeds(r.control, max(fewestSeeds, r.control.Seeds))}
 	for _, victims := range r.otherVictims() {
 		controls = append(controls, r.control.With(victims))
 	}
 	for i, control := range controls {
-		before, outcomes, err := r.repeat(hits, control)
-		if err != nil {
-			return err
-		} else if before == nil {
-			continue
+		var changes []patch.Patch
+		for _, t := range hits {
+			changes = append(changes, t.patch())
 		}
-		helps := func(now *result.Strategy) bool { return now != nil && r.helps(now, before) }
-		mustHelp := r.missesTheSame(before) && (i == 0 || slices.ContainsFunc(outcomes, helps))
-		for j, now := range outcomes {
-			doesHarm := now == nil || before.SLO.IsMet() && now.SLO.Verdict == result.Fail
-			hits[j].isHit = hits[j].isHit && !doesHarm && (helps(now) || !mustHelp)
+		all, err := r.lab.Compare(r.ctx, control, changes, r.search.baseline.Progress)
+		if err := cmp.Or(context.Cause(r.ctx), err); err != nil {
+			return err
+		}
+		helps := func(c lab.Comparison) bool { return c.Difference == result.IsBetter }
+		mustHelp := i == 0 || slices.ContainsFunc(all, helps)
+		for j, c := range all {
+			doesHarm := c.After == nil || c.Before.SLO.IsMet() && c.After.SLO.Verdict == result.Fail
+			hits[j].isHit = !doesHarm && (helps(c) || !mustHelp || !r.missesTheSame(c.Before))
 		}
 		hits = slices.DeleteFunc(hits, func(t *test) bool { return !t.isHit })
 	}
@@ -434,23 +407,6 @@ func (r *round) outlastsPartition(t test) bool {
 	return t.changes[0].path == failureTimeout && t.changes[0].isHigher &&
 		slices.ContainsFunc(r.base.Settings.Events, isPartition) &&
 		r.before.Diagnostic(result.Minor, rule.FalseFailover) == nil
-}
-
-// repeat runs another control, alone and with the changes of each test. It returns nothing if the control cannot run,
-// and nil for a test that cannot.
-func (r *round) repeat(
-	tests []*test,
-	control lab.Trial,
-) (before *result.Strategy, after []*result.Strategy, err error) {
-	trials := []lab.Trial{control}
-	for _, t := range tests {
-		trials = append(trials, control.With(t.patch()))
-	}
-	outcomes, err := r.runAll(trials...)
-	if err != nil || outcomes[0] == nil {
-		return nil, nil, err
-	}
-	return outcomes[0], outcomes[1:], nil
 }
 
 // otherVictims returns up to two patches that move all events to other shards. One of them moves the first event to
@@ -487,7 +443,7 @@ func (r *round) propose(t test) (all []Proposal) {
 	for _, v := range t.changes {
 		p, ok := v.propose(r.base)
 		isUndone := v.values[0] == r.defaults.Get(v.path)
-		if !ok || t.lacking != "" || v.row.isQuirk && !isUndone && r.base.Settings.Client.Library == "" {
+		if !ok || t.lacking != "" || v.row.IsQuirk && !isUndone && r.base.Settings.Client.Library == "" {
 			return nil
 		}
 		all = append(all, p)

@@ -9,7 +9,7 @@ import (
 	"hotslot/internal/run/lab"
 	"hotslot/internal/run/ranking"
 	"hotslot/internal/scenario"
-	"hotslot/internal/scenario/catalog"
+	"hotslot/internal/scenario/diff"
 	"hotslot/result"
 )
 
@@ -17,7 +17,7 @@ const (
 	maxParts        = 3 // most mitigations in a combination
 	maxBases        = 4 // most candidates to build on
 	maxStrength     = 2 // how often the amount of a mitigation may be raised
-	maxCombinations = 2 // most combinations to list
+	maxCombinations = 2 // most combinations to list for each verdict
 )
 
 // A Candidate is a strategy to try: the original one with some mitigations applied.
@@ -25,7 +25,7 @@ type Candidate struct {
 	Name      string
 	Proposals []Proposal // nil for the original strategy
 
-	// A [Runner] sets these.
+	// [Workbench.Run] sets these.
 	Settings *scenario.Settings
 	Result   *result.Strategy
 
@@ -33,23 +33,28 @@ type Candidate struct {
 	trial      lab.Trial          // its plain run; only for [Find]
 	culprit    []result.Ref       // the workloads without which it has no problem; only for the original strategy
 	isSized    bool               // likewise; the caller will not resize the cluster, so a split can be fitted to it
-	isOwn      bool               // the scenario has it as a strategy
 	isExtended bool               // the search has tried adding to it
 	stuckOn    *result.Diagnostic // why it does not recover from a failure, if its retest found that
 	retest     *result.Retest     // nil until it has been retested
 	moves      []result.SlotMove  // see [result.Mitigation.Moves]
 }
 
-// A Runner simulates candidates. It leaves the Result nil if a candidate is invalid or too large to simulate.
-type Runner func([]*Candidate) error
+// A Workbench loads and simulates the candidates of a search.
+type Workbench struct {
+	// Load returns the settings of a candidate, or an error if they are invalid.
+	Load func(*Candidate) (*scenario.Settings, error)
+	// Run simulates candidates. It leaves the Result nil if a candidate is invalid or too large to simulate.
+	Run func([]*Candidate) error
+	// Allows reports whether a proposal may be tried.
+	Allows func(Proposal) bool
+}
 
-// Explore searches for mitigations for original, which must have been simulated. It tries only
-// the proposals that are usable.
+// Explore searches for mitigations for original, which must have been simulated.
 //
 // It returns the candidates in their order, without the combinations that are no better than
-// some of their parts. If run fails, it returns those so far along with the error.
-func Explore(original *Candidate, run Runner, usable func(Proposal) bool) ([]*Candidate, error) {
-	s := newSearch(original, run, usable)
+// some of their parts. If a run fails, it returns those so far along with the error.
+func Explore(original *Candidate, w Workbench) ([]*Candidate, error) {
+	s := newSearch(original, w)
 	err := s.explore()
 	return s.ranked(), err
 }
@@ -59,19 +64,21 @@ func Explore(original *Candidate, run Runner, usable func(Proposal) bool) ([]*Ca
 type screener func(base *Candidate, isThorough bool) ([][]Proposal, error)
 
 // A search is a best-first search over sets of mitigations. It tries each mitigation alone, and then adds to the
-// most promising candidate for as long as that could give a cheaper or safer solution than it has.
+// most promising candidate, until what is left could win only by its margin.
 type search struct {
+	Workbench
 	original *Candidate
+	today    *scenario.Settings // of the original, as the workbench loads them
 	baseline *ranking.Baseline
-	run      Runner
 	screen   screener
-	usable   func(Proposal) bool
 	tried    []*Candidate // for each set of mitigations, the amounts that did best
+	ruledOut []string     // see [result.Advice.RuledOut]
 	bases    int          // number of candidates that have been extended, including the original
 }
 
-func newSearch(original *Candidate, run Runner, usable func(Proposal) bool) *search {
-	s := &search{original: original, baseline: ranking.NewBaseline(original.Result), run: run, usable: usable}
+func newSearch(original *Candidate, w Workbench) *search {
+	s := &search{Workbench: w, original: original, baseline: ranking.NewBaseline(original.Result)}
+	s.today, _ = w.Load(original) // It has already run.
 	s.screen = func(base *Candidate, _ bool) ([][]Proposal, error) { return base.namedSettings(), nil }
 	return s
 }
@@ -86,7 +93,8 @@ func (s *search) explore() error {
 		}
 		// The table knows steady load well. It cannot know which setting matters when something fails.
 		isSolved := slices.ContainsFunc(s.tried, (*Candidate).isSolution)
-		isThorough := !isSolved && s.bases <= 2 || base == s.original && len(base.Result.Accounting.Events) > 0
+		hasEvents := base == s.original && len(base.Result.Accounting.Events) > 0
+		isThorough := (!isSolved && s.bases <= 2 || hasEvents) && s.couldLead(base)
 		settings, err := s.screen(base, isThorough)
 		if err != nil {
 			return err
@@ -133,18 +141,18 @@ func (s *search) fromTable(base *Candidate) (all [][]Proposal) {
 // additionsTo returns base with each of the further changes that is worth trying.
 func (s *search) additionsTo(base *Candidate, changes [][]Proposal) (all []*Candidate) {
 	isUnusable := func(p Proposal) bool {
-		// The first setting is the point of a mitigation. Two that overwrite it for each other are alternatives.
+		// Two mitigations that overwrite each other's main setting are alternatives.
 		undoes := slices.ContainsFunc(base.Proposals, func(old Proposal) bool {
-			return p.Settings.Touches(old.Settings[0].Path) || old.Settings.Touches(p.Settings[0].Path)
+			return p.Settings.Touches(old.main()) || old.Settings.Touches(p.main())
 		})
-		return undoes || p.isRuledOut() || !s.usable(p)
+		return undoes || p.isDisallowed() || !s.Allows(p)
 	}
 	for _, more := range changes {
 		c := s.combine(base.Proposals, more...)
 		isKnown := slices.ContainsFunc(slices.Concat(s.tried, all), func(other *Candidate) bool {
 			return c.hasSameParts(other) || isSameChange(c.changes(), other.changes())
 		})
-		if !slices.ContainsFunc(more, isUnusable) && !isKnown && (base == s.original || s.couldLead(c)) {
+		if !slices.ContainsFunc(more, isUnusable) && !isKnown && (base == s.original || s.couldLead(base, more...)) {
 			all = append(all, c)
 		}
 	}
@@ -156,13 +164,16 @@ func isSameChange(a, b patch.Patch) bool {
 	return slices.Equal(slices.Sorted(slices.Values(a.Strings())), slices.Sorted(slices.Values(b.Strings())))
 }
 
-// couldLead reports whether c, if it works, would be cheaper or safer than every solution so far.
-func (s *search) couldLead(c *Candidate) bool {
+// couldLead reports whether base with more changes, if that works, could be recommended for more than its margin:
+// its price would be better than that of every solution so far, or it would be the first without a catch.
+func (s *search) couldLead(base *Candidate, more ...Proposal) bool {
+	least := s.baseline.Price(base.Result)
+	for _, p := range more {
+		least = least.With(p.Caveats, p.mitigation.addsCapacity)
+	}
 	return !slices.ContainsFunc(s.tried, func(other *Candidate) bool {
-		// Capacity that is added after a cheap change is sized for the load that remains.
-		needsLess := other.Proposals[0].mitigation.addsCapacity && !c.Proposals[0].mitigation.addsCapacity
-		isCheaper := needsLess || other.addsCapacity() && !c.addsCapacity()
-		return other.isSolution() && !isCheaper && len(other.caveats()) <= len(c.caveats())
+		price := s.baseline.Price(other.Result)
+		return other.isSolution() && !least.Less(price) && (least.HasCatch || !price.HasCatch)
 	})
 }
 
@@ -172,9 +183,9 @@ func (c *Candidate) addsCapacity() bool {
 }
 
 // caveats returns the caveats that c has before it is simulated.
-func (c *Candidate) caveats() (all []string) {
+func (c *Candidate) caveats() (all result.Caveats) {
 	for _, p := range c.Proposals {
-		all = union(all, p.Caveats...)
+		all = all.With(p.Caveats...)
 	}
 	return all
 }
@@ -186,13 +197,58 @@ func (s *search) combine(proposals []Proposal, more ...Proposal) *Candidate {
 	return c
 }
 
-// try simulates the candidates. It raises the amount of a mitigation that falls short, because an overloaded
-// run hides part of the demand.
-func (s *search) try(all ...*Candidate) error {
+// prepare adds the caveats that follow from the settings of c to its last mitigation. It reports whether c may be
+// tried: it must ask the same question, and must not give up what a workload needs.
+func (s *search) prepare(c *Candidate) bool {
+	settings, err := s.Load(c)
+	if err != nil {
+		return true // Running it tells an invalid combination from a bug.
+	}
+	// A row of the table states the price of all its settings together.
+	var chosen patch.Patch
+	for _, p := range c.Proposals {
+		if p.isOwn || p.mitigation.isVariation {
+			chosen = chosen.Merge(p.Settings)
+		}
+	}
+	d, known := diff.Of(s.today, settings, chosen), c.caveats()
+	for _, caveat := range d.Caveats {
+		if !slices.Contains(known, caveat) {
+			c.last().Caveats = c.last().Caveats.With(caveat)
+		}
+	}
+	// The default duration follows the settings, and a mitigation may shed the load that its caveat calls needless.
+	asksOtherwise := slices.ContainsFunc(d.Question, func(t result.TradeOff) bool {
+		return t.Kind != result.WindowChanged && !slices.Contains(c.asksForLess(), t.Subject)
+	})
+	return c.isOwn() || !asksOtherwise && !d.Caveats.Has(result.BreaksPurpose)
+}
+
+// asksForLess returns the names of the workloads for which c leaves out work on purpose.
+func (c *Candidate) asksForLess() (names []string) {
+	for _, p := range c.Proposals {
+		if p.mitigation.asksForLess {
+			names = union(names, p.workloads()...)
+		}
+	}
+	return names
+}
+
+// try simulates the candidates that may be tried. It raises the amount of a mitigation that falls short, because an
+// overloaded run hides part of the demand.
+func (s *search) try(candidates ...*Candidate) error {
+	var all []*Candidate
+	for _, c := range candidates {
+		if s.prepare(c) {
+			all = append(all, c)
+		} else if conflicts := c.caveats().Of(result.BreaksPurpose); conflicts != nil && len(c.Proposals) == 1 {
+			s.ruledOut = union(s.ruledOut, c.Name+": "+conflicts[0])
+		}
+	}
 	if len(all) == 0 {
 		return nil
 	}
-	if err := s.run(all); err != nil {
+	if err := s.Run(all); err != nil {
 		return err
 	}
 	all = slices.DeleteFunc(all, func(c *Candidate) bool { return c.Result == nil })
@@ -203,9 +259,9 @@ func (s *search) try(all ...*Candidate) error {
 	for _, c := range all {
 		// A mitigation that is aimed at the cause gets a larger amount even without any progress, because a node stays
 		// overloaded until the amount is enough.
-		isEnough := c.isSolution() || ranking.GradeOf(c.Result) == ranking.MeetsWithLess
-		isWorthwhile := c.isPromising() || !c.isGeneric() && !c.last().mitigation.isVariation && s.couldLead(c)
-		if next := c.stronger(); next != nil && !isEnough && isWorthwhile {
+		isEnough := c.Result.Improves && c.Result.SLO.IsMet() && !c.Result.LacksHeadroom()
+		isWorthwhile := c.isPromising() || !c.isGeneric() && !c.last().mitigation.isVariation
+		if next := c.stronger(); next != nil && !isEnough && isWorthwhile && s.couldLead(c) {
 			stronger = append(stronger, next)
 		}
 	}
@@ -215,16 +271,8 @@ func (s *search) try(all ...*Candidate) error {
 // record assesses c. It keeps c unless a smaller amount of the same mitigations does as well, or c takes a setting
 // further without meeting the SLO.
 func (s *search) record(c *Candidate) {
-	c.Result.Caveats = union(c.Result.Caveats, c.caveats()...)
-	c.Result.DeclaredTradeOffs = c.tradeOffs()
-	for _, p := range c.Proposals {
-		needsDowntime := p.permission.Access == catalog.WithDowntime
-		c.Result.LastResort = c.Result.LastResort || p.mitigation.isLastResort || needsDowntime
-		c.Result.IsQuestion = c.Result.IsQuestion || p.IsQuestion
-		if p.mitigation.asksForLess {
-			c.Result.AsksForLess = union(c.Result.AsksForLess, p.workloads()...)
-		}
-	}
+	c.Result.Caveats = c.Result.Caveats.With(c.caveats()...)
+	c.Result.AsksForLess = c.asksForLess()
 	s.baseline.Assess(c.Result)
 	if i := slices.IndexFunc(s.tried, c.hasSameParts); i < 0 {
 		s.tried = append(s.tried, c)
@@ -236,8 +284,7 @@ func (s *search) record(c *Candidate) {
 // refute records that c has failed a further test, and searches on. It starts with a larger amount of c or, if c does
 // not recover from a failure, with the fixes for that.
 func (s *search) refute(c *Candidate, caveat string) error {
-	c.Result.Refuted = true
-	c.Result.Caveats = union([]string{caveat}, c.Result.Caveats...)
+	c.Result.Caveats = c.Result.Caveats.With(result.Caveat{Kind: result.FailedRetest, Text: caveat})
 	s.baseline.Assess(c.Result)
 	var next []*Candidate
 	if c.stuckOn != nil {
@@ -263,8 +310,8 @@ func (s *search) repairs(c *Candidate) (all []*Candidate) {
 		for i := range t.rows {
 			if m := &t.rows[i]; slices.Contains(m.fixes, c.stuckOn.Rule) && len(c.Proposals) < maxParts {
 				p, ok := m.adapt(base.withCause(c.stuckOn))
-				isSafe := ok && p.Caveats == nil && !p.isDisallowed()
-				if isSafe && p.affectsRecovery() && !c.changes().Touches(p.Settings[0].Path) {
+				isSafe := ok && p.Caveats.Catches() == nil && !p.isDisallowed()
+				if isSafe && p.affectsRecovery() && !c.changes().Touches(p.main()) {
 					all = append(all, s.combine(c.Proposals, p))
 				}
 			}
@@ -273,21 +320,14 @@ func (s *search) repairs(c *Candidate) (all []*Candidate) {
 	return all
 }
 
-// achievesMore reports whether c is worth its further or larger changes, compared with lesser.
+// achievesMore reports whether c is worth its further or larger changes, compared with lesser. If both miss the SLO,
+// that takes a whole step of the order, which chance rarely gives, and not just crossing into the next.
 func (s *search) achievesMore(c, lesser *Candidate) bool {
-	if lesser.Result.Refuted {
-		return c.Result.Improves
+	now, was := c.Result, lesser.Result
+	if now.Improves && now.SLO.IsMet() && !was.SLO.IsMet() { // Even as a last resort, that is worth knowing.
+		return true
 	}
-	if lesser.isSolution() { // Beyond the SLO, only a saving or the end of an outage justifies a further change.
-		endsOutage := ranking.HasOutage(lesser.Result) && !ranking.HasOutage(c.Result)
-		return c.isSolution() && (c.Result.Cost.Machines < lesser.Result.Cost.Machines || endsOutage)
-	}
-	return c.isSolution() || s.baseline.Improves(c.Result, lesser.Result)
-}
-
-// gainsLittle reports whether c neither meets the SLO nor halves the distance of lesser, which changes less.
-func gainsLittle(c, lesser *Candidate) bool {
-	return !c.Result.SLO.IsMet() && 2*c.Result.SLO.Distance > lesser.Result.SLO.Distance
+	return s.baseline.Outranks(now, was) && (now.SLO.IsMet() || !was.Improves || 2*now.SLO.Distance <= was.SLO.Distance)
 }
 
 // isPromising reports whether c is a step forward. Removing one of two causes is, even if the
@@ -317,69 +357,45 @@ func (s *search) tryParts() error {
 	return s.try(parts...)
 }
 
-// ranked returns every single mitigation and the leading combinations, in their order. Among equals, those
-// that are aimed at the cause come first, then those with fewer changes, and then the table decides.
+// ranked returns every single mitigation and the leading combinations, in their order.
 func (s *search) ranked() (listed []*Candidate) {
-	all := slices.SortedStableFunc(slices.Values(s.tried), func(a, b *Candidate) int {
-		return cmp.Or(
-			ranking.TrueFirst(!a.isGeneric(), !b.isGeneric()),
-			len(a.Proposals)-len(b.Proposals),
-			a.libraryChanges()-b.libraryChanges(),
-			a.Proposals[0].row-b.Proposals[0].row,
-		)
+	all := slices.SortedFunc(slices.Values(s.tried), func(a, b *Candidate) int {
+		return s.baseline.Compare(a.Result, b.Result)
 	})
-	ranking.Sort(s.baseline, all, func(c *Candidate) *result.Strategy { return c.Result })
-	combinations := 0
+	combinations := map[result.Verdict]int{}
 	for _, c := range all {
 		isNeedless := slices.ContainsFunc(all, func(part *Candidate) bool {
-			return part != c && part.isPartOf(c) && (gainsLittle(c, part) || !s.achievesMore(c, part))
+			return part != c && part.isPartOf(c) && !s.achievesMore(c, part)
 		})
 		// Readers want to see that the obvious fix was tried, and why one that meets the SLO is not recommended.
-		if len(c.Proposals) == 1 || c.Result.Refuted {
+		if len(c.Proposals) == 1 || c.Result.IsRefuted() {
 			listed = append(listed, c)
-		} else if c.Result.Improves && !isNeedless && combinations < maxCombinations {
+		} else if c.Result.Improves && !isNeedless && combinations[c.Result.SLO.Verdict] < maxCombinations {
 			listed = append(listed, c)
-			combinations++
+			combinations[c.Result.SLO.Verdict]++
 		}
 	}
 	return listed
 }
 
-// leaders returns the candidates to recommend: the first, and the best alternative that is worth considering, if
-// there is one.
+// leaders returns the candidates to recommend: the first and, if that has a catch or misses the SLO, the best one
+// that does not.
 func (s *search) leaders() []*Candidate {
 	all := s.ranked()
 	if len(all) == 0 || !all[0].Result.Improves {
 		return nil
 	}
-	first := all[0]
-	others := slices.DeleteFunc(all[1:], func(c *Candidate) bool { return !s.isAlternative(c, first) })
-	// People choose between changing the application and paying for servers, so show the best of each.
-	if i := slices.IndexFunc(others, first.isOnOtherSide); i >= 0 {
-		return []*Candidate{first, others[i]}
+	first := all[0].Result
+	i := slices.IndexFunc(all, func(c *Candidate) bool {
+		if first.SLO.IsMet() {
+			return c.isSolution() && !c.Result.HasCatch()
+		}
+		return c.Result.Improves && c.Result.SLO.IsMet()
+	})
+	if i <= 0 {
+		return all[:1]
 	}
-	if len(others) > 0 && len(first.Result.Caveats) > 0 {
-		return []*Candidate{first, others[0]}
-	}
-	return []*Candidate{first}
-}
-
-// isAlternative reports whether c is a different change that does about as well as first, and has something to offer
-// that first does not.
-func (s *search) isAlternative(c, first *Candidate) bool {
-	main := first.Proposals[0].Settings[0].Path
-	isDifferent := !c.changes().Touches(main) && (c.isSolution() || !c.isPartOf(first))
-	// If the first cannot be carried out as it is, anything that helps is worth knowing.
-	isAsGood := s.baseline.ComesClose(c.Result, first.Result) ||
-		first.Result.LastResort && c.Result.Improves && !c.Result.LastResort
-	hasAppeal := first.isOnOtherSide(c) && len(c.Result.Caveats) <= len(first.Result.Caveats) ||
-		!s.baseline.Beats(first.Result, c.Result)
-	return isDifferent && isAsGood && hasAppeal
-}
-
-// isOnOtherSide reports whether one of the two changes only the application, and the other only the servers.
-func (c *Candidate) isOnOtherSide(other *Candidate) bool {
-	return c.side() != other.side() && c.side() != result.BothSides && other.side() != result.BothSides
+	return []*Candidate{all[0], all[i]}
 }
 
 // side returns where the changes of c are made.
@@ -398,12 +414,6 @@ func (c *Candidate) stronger() *Candidate {
 		return &Candidate{Name: c.Name, Proposals: append(slices.Clone(c.Proposals[:last]), p), inherited: c.inherited}
 	}
 	return nil
-}
-
-// libraryChanges returns the number of options of the client library that c changes beyond the first.
-func (c *Candidate) libraryChanges() int {
-	options, _ := c.Settings.LibraryOptions(c.changes(), nil)
-	return max(0, len(options)-1)
 }
 
 // last returns the mitigation that was added to c last.
@@ -430,19 +440,8 @@ func (c *Candidate) each(f func(Proposal) string) (all []string) {
 	return all
 }
 
-// tradeOffs returns the trade-offs that the mitigations of c declare, without those that an earlier one has named.
-func (c *Candidate) tradeOffs() (all []string) {
-	var named []string
-	for _, p := range c.Proposals {
-		before := len(named)
-		named = union(named, strings.Split(p.TradeOff, "; ")...)
-		all = union(all, strings.Join(named[before:], "; "))
-	}
-	return all
-}
-
 // isSolution reports whether c meets the SLO with all the work and with headroom.
-func (c *Candidate) isSolution() bool { return ranking.GradeOf(c.Result) == ranking.Solves }
+func (c *Candidate) isSolution() bool { return ranking.IsSolution(c.Result) }
 
 // isGeneric reports whether c only adds capacity or hides the symptom of the original problem.
 func (c *Candidate) isGeneric() bool { return c.Proposals[0].Generic }
@@ -461,7 +460,7 @@ func isOvertaken(d *result.Diagnostic, before, now *result.Strategy) bool {
 func (c *Candidate) includes(p Proposal) bool {
 	return slices.ContainsFunc(
 		c.Proposals,
-		func(own Proposal) bool { return own.Name == p.Name && own.isOwn() == p.isOwn() },
+		func(own Proposal) bool { return own.Name == p.Name && own.isOwn == p.isOwn },
 	)
 }
 

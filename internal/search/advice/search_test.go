@@ -261,3 +261,31 @@ func TestInterruptedSearch(t *testing.T) {
 		t.Errorf("got %+v, %v", a, err)
 	}
 }
+
+// Replica reads are free, but have a caveat. An alternative that multiplies the cluster gets one sentence.
+func TestAlternativeWithoutACatch(t *testing.T) {
+	reads := strings.Replace(writes, "mix.set", "mix.get", 1) + "cluster = { replicas = 1, gossip = false }"
+	for needed, want := range map[int]string{
+		6:  `(?m)^OR .*more-primaries`,
+		24: `(?m)^ +Without that catch, it takes 42 more machines \(more-primaries\)\.$`,
+	} {
+		a := formula(func(r run) outcome {
+			return fastIf(r.ReadsFromReplicas() || r.Cluster.Primaries >= needed, rule.Load)
+		}).find(t, reads)
+		checkFacts(t, adviceFacts(a), "Has: first replica-reads\nHas: second more-primaries")
+		if report := render(t, reports.Advice(a, false)); !regexp.MustCompile(want).MatchString(report) {
+			t.Errorf("the report lacks %s:\n%s", want, report)
+		}
+	}
+}
+
+// I/O threads are enough, so no number of primaries could win.
+func TestSearchStopsOnceNothingCouldWin(t *testing.T) {
+	f := formula(func(r run) outcome {
+		if r.Cluster.Primaries > 6 {
+			t.Errorf("%d primaries were tried", r.Cluster.Primaries)
+		}
+		return fastIf(r.Node.IOThreads > 1, rule.Load)
+	})
+	checkFacts(t, adviceFacts(f.find(t, writes)), "Has: first io-threads\nHas: fail more-primaries")
+}

@@ -13,15 +13,16 @@ import (
 	"hotslot/internal/rule"
 	"hotslot/internal/run/ranking"
 	"hotslot/internal/scenario"
+	"hotslot/internal/scenario/diff"
 	"hotslot/result"
 )
 
 // A variation moves one setting in one direction.
 type variation struct {
 	path     patch.Path
-	row      *adjustable // nil if nobody can change the setting
-	from     any         // see [scenario.Settings.Value]
-	values   []any       // the nearest first
+	row      *diff.Adjustable // nil if nobody can change the setting
+	from     any              // see [scenario.Settings.Value]
+	values   []any            // the nearest first
 	isHigher bool
 
 	isStated bool               // the scenario has changed the setting from its default
@@ -35,13 +36,18 @@ func (c *Candidate) variations(defaults patch.Patch) (all []variation) {
 	for _, d := range defaults {
 		paths = append(paths, d.Path)
 	}
-	for _, row := range adjustables {
-		if !slices.Contains(paths, row.path) && c.Settings.Applies(row.path) {
-			paths = append(paths, row.path)
+	for _, row := range diff.Adjustables {
+		if !slices.Contains(paths, row.Path) && c.Settings.Applies(row.Path) {
+			paths = append(paths, row.Path)
 		}
 	}
 	for _, path := range paths {
-		v := variation{path: path, row: rowFor(path), from: c.Settings.Value(path), namedBy: namedBy(c.Result, path)}
+		v := variation{
+			path:    path,
+			row:     diff.Lookup(path),
+			from:    c.Settings.Value(path),
+			namedBy: namedBy(c.Result, path),
+		}
 		all = append(all, v.inEachDirection(defaults.Get(path))...)
 	}
 	all = append(all, newerLibrary(c.Settings)...)
@@ -55,10 +61,11 @@ func newerLibrary(s *scenario.Settings) []variation {
 	if len(releases) < 2 || !strings.Contains(s.Client.Library, "@") || releases[0] == s.Client.Library {
 		return nil
 	}
-	row := &adjustable{higher: tradeOff("the new release has other defaults, and may have another API")}
-	return []variation{
-		{path: "client.library", row: row, from: s.Client.Library, values: []any{releases[0]}, isHigher: true},
-	}
+	upgrade := variation{path: "client.library", from: s.Client.Library, values: []any{releases[0]}, isHigher: true}
+	upgrade.row = &diff.Adjustable{Higher: diff.Price{Caveat: result.Caveat{
+		Kind: result.SideEffect, Text: "the new release has other defaults, and may have another API",
+	}}}
+	return []variation{upgrade}
 }
 
 func (v variation) isNominated() bool { return v.isStated || v.namedBy != nil }
@@ -67,7 +74,7 @@ func (v variation) isNominated() bool { return v.isStated || v.namedBy != nil }
 // layout, security and the number of processes are as they are for a reason.
 func (v variation) mayBeMistake() bool {
 	isAboutClient := scenario.Takes(v.path) == result.TakesClient && v.path != "client.processes"
-	return v.isStated && !v.price().isLastResort && (v.row != nil || isAboutClient)
+	return v.isStated && !v.isLastResort() && (v.row != nil || isAboutClient)
 }
 
 // isStatedLayout reports whether the setting is part of the cluster's layout, as the scenario states it. Having no
@@ -75,14 +82,6 @@ func (v variation) mayBeMistake() bool {
 func (v variation) isStatedLayout() bool {
 	isLayout := v.row == nil && v.path.Table() == "cluster" && scenario.Takes(v.path) == result.TakesDeployment
 	return v.isStated && isLayout && v.path != "cluster.replicas" && v.path != "cluster.gossip"
-}
-
-// rowFor returns the row of the setting at path, or nil.
-func rowFor(path patch.Path) *adjustable {
-	if i := slices.IndexFunc(adjustables, func(row adjustable) bool { return row.path == path }); i >= 0 {
-		return &adjustables[i]
-	}
-	return nil
 }
 
 // namedBy returns the first finding of s that clients can notice and that names the setting, or nil.
@@ -105,7 +104,7 @@ func names(d *result.Diagnostic, path patch.Path) bool {
 func (v variation) inEachDirection(standard any) (all []variation) {
 	const distinct = 1.5 // A closer number is not worth a run.
 	v.isStated = standard != nil
-	values := slices.Clone(cmp.Or(v.row, new(adjustable)).values)
+	values := slices.Clone(cmp.Or(v.row, new(diff.Adjustable)).Values)
 	if v.row != nil && values == nil && scenario.Lookup(v.path).Type == "bool" {
 		values = []any{false, true}
 	}
@@ -115,8 +114,8 @@ func (v variation) inEachDirection(standard any) (all []variation) {
 		return to == v.from || to == standard || isClose
 	})
 	// Unless it means no limit, a 0 that is not listed leaves the choice to the server or to the model.
-	isAutomatic := v.row != nil && len(v.row.values) > 0 && isNumber(standard) && v.position(standard) == 0 &&
-		!slices.Contains(v.row.values, standard)
+	isAutomatic := v.row != nil && len(v.row.Values) > 0 && isNumber(standard) && v.position(standard) == 0 &&
+		!slices.Contains(v.row.Values, standard)
 	if v.isStated && !isAutomatic {
 		values = append(values, standard)
 	}
@@ -145,32 +144,8 @@ func isNumber(value any) bool {
 }
 
 // position places a value of the setting on a scale from its lower values to its higher ones.
-func (v variation) position(value any) (x float64) {
-	row := cmp.Or(v.row, new(adjustable))
-	switch value := value.(type) {
-	case nil: // It depends on the version, or is a table.
-		return 0.5
-	case bool:
-		if value {
-			x = 1
-		}
-		return x
-	case string:
-		if i := slices.Index(row.values, any(value)); i >= 0 || value == patch.Default || value == row.least {
-			return float64(i)
-		}
-		return float64(len(row.values))
-	case int:
-		x = float64(value)
-	case time.Duration:
-		x = float64(value)
-	case patch.Bytes:
-		x = float64(value)
-	}
-	if x == 0 && row.zeroIsNever {
-		return math.Inf(1)
-	}
-	return x
+func (v variation) position(value any) float64 {
+	return cmp.Or(v.row, new(diff.Adjustable)).Position(value)
 }
 
 // startingAt returns v without the values before the one at index i.
@@ -182,15 +157,17 @@ func (v variation) startingAt(i int) variation {
 // change returns the patch for the first value of v.
 func (v variation) change() patch.Patch { return patch.Set(v.path, v.values[0]) }
 
-func (v variation) price() price {
+func (v variation) price() diff.Price {
 	switch {
 	case v.row == nil:
-		return price{}
+		return diff.Price{}
 	case v.isHigher:
-		return v.row.higher
+		return v.row.Higher
 	}
-	return v.row.lower
+	return v.row.Lower
 }
+
+func (v variation) isLastResort() bool { return v.price().Kind == result.LastResort }
 
 // name returns a name for a strategy, such as "shorter-node-timeout" or "appendfsync-everysec".
 func (v variation) name() string {
@@ -256,10 +233,8 @@ func meaning(path patch.Path) string {
 
 // propose returns v as a mitigation for base. A larger amount of it is the next value.
 func (v variation) propose(base *Candidate) (Proposal, bool) {
-	cost := v.price()
 	m := &mitigation{
-		name: v.name(), tradeOff: cost.tradeOff, caveat: cost.caveat, givesUp: cost.givesUp,
-		isLastResort: cost.isLastResort, isVariation: true,
+		name: v.name(), isVariation: true,
 		apply: func(p *problem) edit {
 			if p.strength >= len(v.values) || p.strength > 0 && !isNumber(v.values[p.strength]) {
 				return edit{}
@@ -269,7 +244,7 @@ func (v variation) propose(base *Candidate) (Proposal, bool) {
 	}
 	cause := cmp.Or(v.namedBy, base.Result.Cause(), &result.Diagnostic{Rule: rule.Unknown})
 	p, ok := m.adapt(problem{Settings: base.Settings, outcome: base.Result}.withCause(cause))
-	p.Generic, p.row = !v.isNominated(), math.MaxInt32
+	p.Generic, p.Caveats = !v.isNominated(), p.Caveats.With(v.price().Caveat)
 	return p, ok && v.row != nil
 }
 
@@ -280,7 +255,7 @@ func (c *Candidate) namedSettings() (all [][]Proposal) {
 		// Without a screen to find the smallest change that is enough, start with the usual value.
 		isDefault := func(to any) bool { return patch.Literal(to) == scenario.Lookup(v.path).Default }
 		v = v.startingAt(max(0, slices.IndexFunc(v.values, isDefault)))
-		if p, ok := v.propose(c); ok && v.namedBy != nil && !v.row.isQuirk && !p.mitigation.isLastResort {
+		if p, ok := v.propose(c); ok && v.namedBy != nil && !v.row.IsQuirk && !v.isLastResort() {
 			all = append(all, []Proposal{p})
 		}
 	}

@@ -9,6 +9,7 @@ import (
 	"hotslot/internal/patch"
 	"hotslot/internal/run/lab"
 	"hotslot/internal/scenario"
+	"hotslot/internal/scenario/diff"
 	"hotslot/result"
 )
 
@@ -32,7 +33,7 @@ func TestEverySettingIsClassified(t *testing.T) {
 			matches, _ := path.Match(pattern, s.Path)
 			return matches
 		})
-		if isListed == (rowFor(patch.Path(s.Path)) != nil) {
+		if isListed == (diff.Lookup(patch.Path(s.Path)) != nil) {
 			t.Errorf("%s must be in exactly one of adjustables and notAdjustable", s.Path)
 		}
 	}
@@ -42,9 +43,9 @@ func TestEverySettingIsClassified(t *testing.T) {
 func TestEveryValueIsValid(t *testing.T) {
 	s := reading("cluster = { version = 'valkey-9', replicas = 1 }\nclient.connections = 30\n" +
 		"client.pool.connect_timeout = '1s'\n" + light).load(t)
-	for _, row := range adjustables {
-		for _, value := range row.values {
-			change := patch.Set(row.path, value)
+	for _, row := range diff.Adjustables {
+		for _, value := range row.Values {
+			change := patch.Set(row.Path, value)
 			if _, err := lab.NewTrial(s, scenario.Variant{Name: "x", Patch: change}); err != nil {
 				t.Errorf("%s: %v", change.Strings(), err)
 			}

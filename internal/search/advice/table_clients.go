@@ -200,7 +200,6 @@ var cacheMitigations = []mitigation{{
 	},
 }, {
 	name:     "request-coalescing",
-	givesUp:  guarantees{workloads.FreshReads},
 	fixes:    causes{rule.Database, rule.HotKey, rule.HotSlot, rule.Bandwidth, rule.BigValues},
 	when:     "the busy workload reads with GET or MGET; for big values, they must miss a local cache",
 	change:   "merge concurrent reads of the same key into one request in each process",
@@ -266,7 +265,6 @@ var cacheMitigations = []mitigation{{
 	},
 }, {
 	name:     "same-zone-reads",
-	givesUp:  guarantees{workloads.FreshReads},
 	fixes:    causes{rule.CrossZone, rule.SlowNetwork},
 	when:     "reads cross availability zones, and there are replicas",
 	change:   "read from a node in the client's own zone",

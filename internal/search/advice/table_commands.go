@@ -71,7 +71,7 @@ var commandMitigations = []mitigation{{
 	apply: func(p *problem) edit {
 		return p.eachWorkload(
 			func(w *scenario.Workload) edit { // The lookup costs about as much as a SCAN of ten keys.
-				if scan, _ := w.Lookup("scan"); shareOf(w, named("scan")) > 0.99 {
+				if scan, _ := w.Lookup("scan"); w.ShareOf(named("scan")) > 0.99 {
 					return set(
 						"counts.scan",
 						10,
@@ -213,8 +213,7 @@ var commandMitigations = []mitigation{{
 		})).describe("read only the elements that you need")
 	}),
 }, {
-	name:    "smaller-collections",
-	givesUp: guarantees{workloads.WholeCollections},
+	name: "smaller-collections",
 	fixes: causes{rule.SlowCommand, rule.BigValues, rule.Migration, rule.FalseFailover,
 		rule.Bandwidth, rule.Rehashing},
 	when:   "a collection has at least 1,000 elements, and no script, atomic command or consumer depends on it",

@@ -35,7 +35,7 @@ var failoverMitigations = []mitigation{{
 }, {
 	name:     "handover",
 	fixes:    causes{rule.NodeDown, rule.EmptyRestart, rule.ReplicationLag, rule.Loading},
-	when:     "a primary with a replica is stopped at a fixed time, and is restarted or the event is planned",
+	when:     "a primary with a replica is restarted at a fixed time, or stopped by an event that is planned",
 	change:   "before stopping the primary, fail over to a replica that stays up, and wait for that to finish",
 	tradeOff: "it does not help when a node crashes",
 	apply:    (*problem).handOver,
@@ -108,8 +108,7 @@ var failoverMitigations = []mitigation{{
 		crashes := p.anyEvent(func(e *fault.Event) bool { return e.Do == fault.DoCrashHost })
 		return set("node.appendonly", true).onlyIf(!p.Node.AppendOnly).
 			alsoIf(crashes && p.Node.AppendFsync != "always", "node.appendfsync", "always",
-				"sync it on every write (appendfsync always)").
-			plus(p.eachEvent(func(e *fault.Event) edit { return set("keep_data", true).onlyIf(restartsEmpty(e)) }))
+				"sync it on every write (appendfsync always)")
 	},
 }, {
 	name:     "delayed-restart",
@@ -124,7 +123,7 @@ var failoverMitigations = []mitigation{{
 			if e.Do == fault.DoRollingRestart {
 				return set("downtime", wait).onlyIf(!e.Handover && !e.KeepData && e.Duration < wait)
 			}
-			return set("for", wait).andIf(e.Do == fault.DoRestart, "do", "kill").
+			return set("for", wait).plus(set("do", "kill").and("planned", true).onlyIf(e.Do == fault.DoRestart)).
 				onlyIf(restartsEmpty(e) && e.For < wait)
 		}).onlyIf(timeout > 0 && p.Cluster.Replicas.Max() > 0)
 	},
@@ -156,11 +155,12 @@ var failoverMitigations = []mitigation{{
 		return e.onlyIf(p.outcome.Cost.LostWrites > 0 && p.Cluster.Replicas.Max() > 0)
 	},
 }, {
-	name:   "takeover",
-	fixes:  causes{rule.NoQuorum, rule.FailoverBlocked},
-	when:   "dead primaries have running replicas that cannot win an election",
-	change: "promote the replicas by hand with CLUSTER FAILOVER TAKEOVER",
-	caveat: "loses writes if the primary is only cut off",
+	name:      "takeover",
+	fixes:     causes{rule.NoQuorum, rule.FailoverBlocked},
+	when:      "dead primaries have running replicas that cannot win an election",
+	change:    "promote the replicas by hand with CLUSTER FAILOVER TAKEOVER",
+	caveat:    "loses writes if the primary is only cut off",
+	risksData: true,
 	apply: func(p *problem) edit {
 		replicas, last := p.orphanedReplicas()
 		at := last + maxFailoverTime(p.Cluster.NodeTimeout)
@@ -258,10 +258,10 @@ func (p *problem) handOver() (all edit) {
 	names, times := p.stoppedNodes()
 	for _, e := range p.Events {
 		at := time.Duration(e.When.At)
-		mayBePlanned := e.Planned || e.Restarts() && e.Do != fault.DoCrashHost
+		isPlanned := e.Planned || e.Do.Has(fault.ShutsDown)
 		// The handover must come first, so the time has to be known. A rolling restart has its own mitigation.
 		hasFixedTime := !e.When.Never() && e.When.After == "" && e.When.Alert == nil
-		if !mayBePlanned || !hasFixedTime || e.Do == fault.DoRollingRestart {
+		if !isPlanned || !hasFixedTime || e.Do == fault.DoRollingRestart {
 			continue
 		}
 		var replicas []string
@@ -277,8 +277,7 @@ func (p *problem) handOver() (all edit) {
 			replicas = []string{"sentinel 0"} // SENTINEL FAILOVER goes to a Sentinel, which chooses the replica.
 		}
 		all = all.plus(set("do", "failover").and("at", max(at/2, at-lead)).and("nodes", replicas).
-			under(patch.Event("handover-before-"+e.Name)).
-			assumingIf(!e.Planned && !e.Do.Has(fault.ShutsDown), "the restart is planned").
+			under(patch.Event("handover-before-" + e.Name)).
 			onlyIf(replicas != nil))
 	}
 	return all.onlyIf(p.canFailOver())

@@ -123,11 +123,10 @@ var keyMitigations = []mitigation{{
 	addsCapacity: true,
 	apply:        (*problem).isolateSlot,
 }, {
-	name:    "sharded-counter",
-	givesUp: guarantees{workloads.WholeKeys},
-	fixes:   causes{rule.HotKey, rule.HotSlot},
-	when:    "the hot key is a counter that is mostly written",
-	change:  "split the counter across as few keys as will do, on different primaries",
+	name:   "sharded-counter",
+	fixes:  causes{rule.HotKey, rule.HotSlot},
+	when:   "the hot key is a counter that is mostly written",
+	change: "split the counter across as few keys as will do, on different primaries",
 	tradeOff: "a read has to sum all the keys, and INCR no longer returns the total, " +
 		"so it cannot assign IDs or enforce an exact limit",
 	apply: eachCulprit((*problem).splitCounter),
@@ -156,7 +155,6 @@ var keyMitigations = []mitigation{{
 	},
 }, {
 	name:     "replica-reads",
-	givesUp:  guarantees{workloads.FreshReads},
 	fixes:    readLoad,
 	eases:    costlyReads,
 	when:     "the busy workload is read-heavy, and some nodes of its shards serve no reads",
@@ -167,7 +165,6 @@ var keyMitigations = []mitigation{{
 	},
 }, {
 	name:     "replica-only-reads",
-	givesUp:  guarantees{workloads.FreshReads},
 	fixes:    readLoad,
 	eases:    costlyReads,
 	when:     "the busy workload is read-heavy, and the primaries have other work as well",
@@ -175,13 +172,12 @@ var keyMitigations = []mitigation{{
 	tradeOff: "a read can miss a recent write, and the problem returns while a replica is down",
 	apply: func(p *problem) edit {
 		// Otherwise the primaries would sit idle, while replica-reads uses them too.
-		hasOtherWork := len(p.Workloads) > 1 || readShare(p.culprit) < 1
+		hasOtherWork := len(p.Workloads) > 1 || p.culprit.ReadShare() < 1
 		return p.readFrom(client.FromReplica).
 			onlyIf(isReadHeavy(p.culprit) && hasOtherWork && p.Cluster.Replicas.Max() > 0 && p.Proxy.Pods == 0)
 	},
 }, {
-	name:    "local-cache",
-	givesUp: guarantees{workloads.FreshReads},
+	name: "local-cache",
 	fixes: causes{rule.HotKey, rule.BigValues, rule.SlowCommand, rule.Bandwidth,
 		rule.BandwidthCredits},
 	eases: causes{rule.HotSlot, rule.Load, rule.Imbalance, rule.Burst},
@@ -202,7 +198,6 @@ var keyMitigations = []mitigation{{
 			return settings.alsoIf(coalesces, "cache.coalesce", "wait", "merge concurrent misses of a key").
 				onlyIf(isCacheable(w) && p.CacheOf(w).Entries == 0)
 		})
-		e.staleFor = ttl
 		values := "the values"
 		if numKeys(p.culprit) > entries {
 			values = "up to " + text.Plural(entries, "value")
@@ -212,7 +207,6 @@ var keyMitigations = []mitigation{{
 	perProcess: true,
 }, {
 	name:     "key-copies",
-	givesUp:  guarantees{workloads.FreshReads},
 	fixes:    causes{rule.HotKey},
 	eases:    causes{rule.BigValues, rule.Bandwidth},
 	when:     "a few keys are read-heavy, and every write replaces the whole value",
@@ -234,8 +228,7 @@ var keyMitigations = []mitigation{{
 			describe("keep %d copies of %s, and read from a random one", copies, p.hottestKeysName())
 	}),
 }, {
-	name:    "split-key",
-	givesUp: guarantees{workloads.WholeKeys},
+	name: "split-key",
 	fixes: causes{rule.HotKey, rule.HotSlot, rule.Imbalance, rule.OutOfMemory,
 		rule.Eviction},
 	when:   "a few keys are written often or hold collections, and no command such as SETNX needs the whole key",
@@ -271,15 +264,14 @@ var keyMitigations = []mitigation{{
 	}),
 }, {
 	name:     "buffered-counter",
-	givesUp:  guarantees{workloads.WholeKeys, workloads.Durability},
 	fixes:    causes{rule.HotKey, rule.HotSlot},
 	when:     "the hot key often gets INCR, INCRBY, HINCRBY, ZINCRBY or PFADD",
 	change:   "add up increments in each client process, and send the total every 10 ms",
 	tradeOff: "an increment no longer returns the total, and a client that crashes loses its buffer",
 	apply: eachCulprit(func(p *problem) edit {
 		w, interval := p.culprit, roundDuration(p.scaled(0.01, 10))
-		increments := w.Kind == workloads.KindCounter && readShare(w) < 0.5 ||
-			shareOf(w, wire.Command.Accumulates) >= notableShare
+		increments := w.Kind == workloads.KindCounter && w.ReadShare() < 0.5 ||
+			w.ShareOf(wire.Command.Accumulates) >= notableShare
 		return p.onCulprit(set("flush_interval", interval)).
 			// A buffered write takes no time, so workers that never pause would loop without end.
 			onlyIf(increments && w.BatchSize() == 1 && isPaced(w) &&
@@ -301,7 +293,7 @@ func (p *problem) splitCounter() edit {
 	w := p.culprit
 	shards := p.parts()
 	return p.onCulprit(p.spreadOver(w, shards).andIf(w.SameSlot, "same_slot", false)).
-		onlyIf(w.Kind == workloads.KindCounter && readShare(w) < 0.5 && p.Cluster.Primaries > 1).
+		onlyIf(w.Kind == workloads.KindCounter && w.ReadShare() < 0.5 && p.Cluster.Primaries > 1).
 		describe("split %s into %s", w.Key, p.describeParts(shards, "key"))
 }
 
@@ -323,7 +315,7 @@ func (p *problem) splitKey() edit {
 	})
 	// A read of a split string has to visit every part, so splitting one that is mostly read adds load.
 	const mostlyRead = 0.8
-	gainsFromSplit := readShare(w) < mostlyRead || w.Elements > 0
+	gainsFromSplit := w.ReadShare() < mostlyRead || w.Elements > 0
 	canSplitHottest := isSkewed(w) && w.Kind.Accepts("sharded_keys") && w.Elements == 0 && p.is(rule.HotKey)
 	return p.onCulpritKeys(func(w *scenario.Workload) edit {
 		return p.spreadOver(w, parts).andIf(!all, "sharded_keys", numHotKeys(p.culprit))

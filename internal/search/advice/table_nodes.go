@@ -42,11 +42,10 @@ var memoryMitigations = []mitigation{{
 		})
 	},
 }, {
-	name:    "trim-collections",
-	givesUp: guarantees{workloads.Retention},
-	fixes:   causes{rule.GrowingCollection, rule.OutOfMemory, rule.Eviction},
-	when:    "a list or sorted set is added to, but nothing is ever removed",
-	change:  "cap the collection with LTRIM or ZREMRANGEBYRANK",
+	name:   "trim-collections",
+	fixes:  causes{rule.GrowingCollection, rule.OutOfMemory, rule.Eviction},
+	when:   "a list or sorted set is added to, but nothing is ever removed",
+	change: "cap the collection with LTRIM or ZREMRANGEBYRANK",
 	tradeOff: "the oldest elements are deleted; choose a length that fits in production, because a sorted " +
 		"set is simulated as nearly empty",
 	caveat:     "only if just the newest elements are needed",
@@ -122,7 +121,7 @@ var memoryMitigations = []mitigation{{
 		hasNewKeys := w.HasMissingKeys() || !w.TTL.IsZero()
 		return p.onCulprit(set("ttl", ttl).
 			plus(replaceCommands(w, map[string]string{"set": "setex", "mset": "setex"}))).
-			onlyIf(shareOf(w, named("set setex psetex mset")) > 0 && hasNewKeys && isTooLong && ttl > 0)
+			onlyIf(w.ShareOf(named("set setex psetex mset")) > 0 && hasNewKeys && isTooLong && ttl > 0)
 	}),
 }, {
 	name:     "protect-queues",
@@ -156,7 +155,6 @@ var memoryMitigations = []mitigation{{
 	},
 }, {
 	name:     "eviction",
-	givesUp:  guarantees{workloads.Retention},
 	fixes:    causes{rule.OutOfMemory},
 	when:     "writes are rejected; only keys with a TTL are evicted if a workload must keep its data",
 	change:   "evict keys when memory is full",
@@ -177,7 +175,6 @@ var memoryMitigations = []mitigation{{
 		e = e.assumingIf(p.anyWorkload(func(w *scenario.Workload) bool {
 			return w.Purpose != workloads.PurposeCache && (!onlyVolatile || expires(w))
 		}), "evicted keys can be loaded again")
-		e.onlyVolatile = onlyVolatile
 		return e.describe("evict keys when memory is full (maxmemory-policy %s)", policy)
 	},
 }}
@@ -347,11 +344,12 @@ var migrationMitigations = []mitigation{{
 		)
 	},
 }, {
-	name:   "fix-slots",
-	fixes:  causes{rule.SlotUnassigned, rule.Migration},
-	when:   "a migration was interrupted, or slots were unassigned",
-	change: "run redis-cli --cluster fix",
-	caveat: "a slot whose owner is gone loses its keys",
+	name:      "fix-slots",
+	fixes:     causes{rule.SlotUnassigned, rule.Migration},
+	when:      "a migration was interrupted, or slots were unassigned",
+	change:    "run redis-cli --cluster fix",
+	caveat:    "a slot whose owner is gone loses its keys",
+	risksData: true,
 	apply: func(p *problem) edit {
 		i := slices.IndexFunc(p.Events, func(e fault.Event) bool {
 			return (e.Do == fault.DoDelSlots || e.Do == fault.DoInterruptMigration) && !e.When.Never()
@@ -484,9 +482,8 @@ var capacityMitigations = []mitigation{{
 			describe("move to a cluster of %d primaries", n)
 	},
 }, {
-	name:    "more-read-replicas",
-	givesUp: guarantees{workloads.FreshReads},
-	fixes:   causes{rule.Load},
+	name:  "more-read-replicas",
+	fixes: causes{rule.Load},
 	eases: causes{rule.HotKey, rule.HotSlot, rule.Imbalance, rule.BigValues, rule.Bandwidth,
 		rule.BandwidthCredits, rule.SlowCommand},
 	when:         "the busy workload is read-heavy",

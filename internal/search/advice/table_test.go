@@ -11,8 +11,10 @@ import (
 	"testing"
 
 	"hotslot/internal/scenario"
+	"hotslot/internal/scenario/diff"
 	"hotslot/internal/testutil/golden"
 	"hotslot/internal/text"
+	"hotslot/result"
 )
 
 // Every row of the table is one that some test requires to work.
@@ -46,8 +48,7 @@ func TestEveryMitigationIsShownToWork(t *testing.T) {
 var incidentCases = []adviceCase{
 	{file: "one-list", first: "split-key", never: "local-cache", isQuick: true},
 	{file: "removed-shard", first: "topology-refresh"},
-	// The handover is offered only as a question, because the file does not say that the kill is planned.
-	{file: "planned-restart", works: "handover", searches: true},
+	{file: "planned-restart", first: "handover"},
 	{file: "capped-retries", first: "retries"},
 	{file: "one-queue-tag", first: "split-hash-tag", never: "remove-hash-tag"},
 	{file: "slot-map-per-request", first: "no-stateless"},
@@ -80,9 +81,8 @@ This page lists the mitigations that ` + "`simulate advise`" +
 [The guide](../guides/advice.md) explains how they are chosen and ranked.
 
 A mitigation is tried if the diagnosis finds one of its causes and its preconditions hold. It either *fixes* a cause or
-only *eases* it, by adding capacity or hiding the symptom. Where several rank the same, the first one listed here is
-recommended first. The numbers are starting points, which the search raises if they fall short. A change has a
-caveat if it is not always safe. So does one that gives up a
+only *eases* it, by adding capacity or hiding the symptom. The numbers are starting points, which the search raises
+if they fall short. A change has a caveat if it is not always safe. So does one that gives up a
 guarantee, unless the workloads have a [purpose](../guides/advice.md#say-what-each-workload-is-for).
 `
 
@@ -106,6 +106,9 @@ func TestReferencePage(t *testing.T) {
 		}
 		return text.Capitalize(prefix+s) + ". "
 	}
+	labels := map[result.CaveatKind]string{
+		result.Conditional: "**Caveat:** ", result.DataRisk: "**Risks data:** ", result.LastResort: "**Last resort:** ",
+	}
 	page, seen := referenceIntro, map[string]bool{}
 	for _, topic := range table {
 		page += "\n## " + topic.title +
@@ -116,36 +119,26 @@ func TestReferencePage(t *testing.T) {
 				t.Errorf("%s is a duplicate, is named like a combination, or is incomplete", m.name)
 			}
 			seen[m.name] = true
-			givesUp := ""
-			for _, g := range m.givesUp {
-				givesUp += sentence("gives up ", string(g))
-			}
 			page += fmt.Sprintf("| `%s` | %s| %s| %s| %s|\n", m.name, sentence("", m.change),
 				sentence("fixes ", list(m.fixes))+sentence("eases ", list(m.eases)), sentence("", m.when),
-				givesUp+sentence("", m.tradeOff)+sentence("**Caveat:** ", m.caveat))
+				sentence("", m.tradeOff)+sentence(labels[m.caveatKind()], m.caveat))
 		}
 	}
 	page += settingsIntro
-	for _, row := range adjustables {
+	for _, row := range diff.Adjustables {
 		var values []string
-		for _, to := range row.values {
+		for _, to := range row.Values {
 			values = append(values, variation{row: &row}.display(to))
 		}
-		if row.values == nil && scenario.Lookup(row.path).Type == "bool" {
+		if row.Values == nil && scenario.Lookup(row.Path).Type == "bool" {
 			values = []string{"false", "true"}
 		}
-		describe := func(p price) (s string) {
-			for _, g := range p.givesUp {
-				s += sentence("gives up ", string(g))
-			}
-			if p.isLastResort {
-				return sentence("**Last resort:** ", p.caveat)
-			}
-			return s + sentence("", p.tradeOff) + sentence("**Caveat:** ", p.caveat)
+		describe := func(p diff.Price) string {
+			return sentence("gives up ", string(p.GivesUp)) + sentence(labels[p.Kind], p.Text)
 		}
-		quirk := map[bool]string{true: " (quirk)"}[row.isQuirk]
-		page += fmt.Sprintf("| `%s`%s | %s | %s| %s|\n", row.path, quirk, strings.Join(values, "; "),
-			describe(row.lower), describe(row.higher))
+		quirk := map[bool]string{true: " (quirk)"}[row.IsQuirk]
+		page += fmt.Sprintf("| `%s`%s | %s | %s| %s|\n", row.Path, quirk, strings.Join(values, "; "),
+			describe(row.Lower), describe(row.Higher))
 	}
 	golden.File(t, "../../../docs/reference/mitigations.md", page)
 }

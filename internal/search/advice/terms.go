@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"hotslot/internal/scenario"
+	"hotslot/result"
 	"hotslot/sim/wire"
 	"hotslot/workloads"
 )
@@ -24,8 +25,8 @@ var whenRepeated = []struct {
 }
 
 // repeatedWrite returns a caveat if e makes clients send more writes again whose reply was lost, and one of those
-// writes is not safe to repeat.
-func (p *problem) repeatedWrite(e edit) string {
+// writes is not safe to repeat. Otherwise it returns the zero value.
+func (p *problem) repeatedWrite(e edit) result.Caveat {
 	c := &p.Client
 	retries, _ := e.patch.Get("client.retries").(int)
 	attempts, limitsAttempts := e.patch.Get("client.max_attempts").(int)
@@ -37,14 +38,15 @@ func (p *problem) repeatedWrite(e edit) string {
 	readsOnly := c.RetryReadsOnly != e.sets("client.retry_reads_only") // An edit only sets it to flip it.
 	retriesWrites := max(retries, c.Retries) > 0 && !readsOnly
 	if !retriesWrites || !allowsMore && !timesOutSooner {
-		return ""
+		return result.Caveat{}
 	}
 	for i := range p.Workloads {
 		if command, harm := unsafeToRepeat(&p.Workloads[i]); harm != "" {
-			return fmt.Sprintf("a retried %s in %s %s", command, p.Workloads[i].Name, harm)
+			clause := fmt.Sprintf("a retried %s in %s %s", command, p.Workloads[i].Name, harm)
+			return result.Caveat{Kind: result.DataRisk, Text: clause}
 		}
 	}
-	return ""
+	return result.Caveat{}
 }
 
 // unsafeToRepeat returns a write of w that must not run twice, and what happens if it does.

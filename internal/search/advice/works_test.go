@@ -43,7 +43,7 @@ func (c adviceCase) checkWithoutSearch(t *testing.T, read reader) {
 		t.Errorf("the case passes without a change: %s", describeRun(original))
 	}
 	for _, p := range a.original.proposals(true) {
-		if !p.isRuledOut() && !a.declare(a.search.combine(nil, p)) {
+		if !p.isDisallowed() && !a.declare(a.search.combine(nil, p)) {
 			t.Errorf("invalid mitigations: %q", a.invalid)
 		}
 	}
@@ -58,7 +58,7 @@ func (c adviceCase) checkWithoutSearch(t *testing.T, read reader) {
 			tried = tried.stronger()
 			a.mustTry(t, tried)
 		}
-		if s := tried.Result; !helps(s) || s.SkipsWork() && s.Caveats == nil {
+		if s := tried.Result; !helps(s) || s.SkipsWork() && s.Caveats.Catches() == nil {
 			t.Errorf("%s does not work: %s\noriginal: %s", option, describeRun(s), describeRun(original))
 		}
 		doesAllWork = doesAllWork || !tried.Result.SkipsWork()
@@ -83,7 +83,7 @@ func (c adviceCase) proposal(t *testing.T, a *advisor, base *Candidate, name str
 	}
 	var names []string
 	for _, p := range all {
-		if p.Name == name && !p.isRuledOut() {
+		if p.Name == name && !p.isDisallowed() && a.search.prepare(a.search.combine(base.Proposals, p)) {
 			return p
 		}
 		names = append(names, p.Name)
@@ -95,6 +95,7 @@ func (c adviceCase) proposal(t *testing.T, a *advisor, base *Candidate, name str
 // mustTry simulates c, and gives its result the caveats and trade-offs that a search would.
 func (a *advisor) mustTry(t *testing.T, c *Candidate) {
 	t.Helper()
+	a.search.prepare(c)
 	if err := a.try([]*Candidate{c}); err != nil || c.Result == nil {
 		t.Fatalf("%s cannot run: %v %q", c.Name, err, a.invalid)
 	}
@@ -116,5 +117,5 @@ func describeRun(s *result.Strategy) string {
 	for _, t := range s.TradeOffs {
 		all = append(all, "+"+string(t.Kind))
 	}
-	return strings.Join(append(all, s.Caveats...), " ")
+	return strings.Join(append(all, s.Caveats.Catches()...), " ")
 }

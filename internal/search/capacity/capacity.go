@@ -15,7 +15,9 @@ import (
 	"hotslot/internal/patch"
 	"hotslot/internal/run/experiment"
 	"hotslot/internal/run/lab"
+	"hotslot/internal/run/ranking"
 	"hotslot/internal/scenario"
+	"hotslot/internal/scenario/diff"
 	"hotslot/result"
 )
 
@@ -104,7 +106,8 @@ func searchCapacity(ctx context.Context, s *scenario.Scenario, o Options) (*resu
 			err = lab.UnlessTooLarge(o.addCurve(ctx, searcher, strategy, c))
 		}
 		if c != nil {
-			c.Name = strategy.Name
+			d := diff.Between(&s.Strategies[s.Baseline()], strategy)
+			c.Name, c.OtherQuestion, c.Caveats = strategy.Name, d.Question, d.Caveats
 			c.Runs, c.LimitRuns = result.Prefixed(c.Name, c.Runs), result.Prefixed(c.Name, c.LimitRuns)
 			found[i] = *c
 		}
@@ -120,6 +123,7 @@ func searchCapacity(ctx context.Context, s *scenario.Scenario, o Options) (*resu
 		}
 	}
 	out.Runs, out.Partial = whole.Runs, err != nil
+	ranking.ChooseCapacity(out)
 	return out, err
 }
 

@@ -136,7 +136,7 @@ func TestLuckySeed(t *testing.T) {
 	t.Parallel()
 	s, found := search(t, "rare-script", Options{})
 	low := float64(found[0].Factor[0])
-	longer, err := with(s, fmt.Sprint("load=", low), "seed=100", "seeds=5", "duration=10s")
+	longer, err := with(s, fmt.Sprint("load=", low), "seed=100", "seeds=5", "duration=60s")
 	if err != nil {
 		t.Fatal(err)
 	}

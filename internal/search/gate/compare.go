@@ -7,16 +7,14 @@ import (
 
 	"hotslot/internal/metric"
 	"hotslot/internal/rule"
-	"hotslot/internal/run/experiment"
+	"hotslot/internal/run/compare"
 	"hotslot/internal/scenario"
 	"hotslot/result"
 )
 
 // A comparer holds what applies to every metric of two results.
 type comparer struct {
-	mean       func([]float64) result.Mean
-	tolerance  float64
-	paired     bool      // both results have the same seeds
+	compare.Method
 	currencies [2]string // before and after
 }
 
@@ -45,9 +43,12 @@ func Compare(before, after *result.Result, tolerance float64) *result.Changes {
 	}
 	// Two saved results cannot be aligned, and other names draw other random numbers from the same seeds.
 	paired := slices.Equal(before.Seeds, after.Seeds) && !scenario.OnlyNamesDiffer(settings, after.Scenario.Settings)
-	with := comparer{experiment.StudentMean, tolerance, paired, [2]string{before.Currency, after.Currency}}
+	with := comparer{
+		Method:     compare.Method{Mean: compare.StudentMean, Tolerance: tolerance, Paired: paired},
+		currencies: [2]string{before.Currency, after.Currency},
+	}
 	if before.Auto != nil || after.Auto != nil {
-		with.mean = experiment.AnytimeMean
+		with.Mean = compare.AnytimeMean
 	}
 	for i := range before.Strategies {
 		name := before.Strategies[i].Name
@@ -79,7 +80,7 @@ func (k *comparer) strategy(old, cur *result.Strategy) result.StrategyChanges {
 	c := result.StrategyChanges{Name: cur.Name, Before: old, After: cur, Offered: [2]float64{old.Offered, cur.Offered},
 		NewFindings: k.findingsWithout(cur, old), ResolvedFindings: k.findingsWithout(old, cur)}
 	for _, q := range result.ComparedQuantities(cur.Workloads) {
-		m := k.metric(q, seedValues(old, q.Key()), seedValues(cur, q.Key()))
+		m := k.metric(q, old.SeedValues(q.Key()), cur.SeedValues(q.Key()))
 		if q.Topic == metric.AboutThroughput && m.Verdict != result.IsUnclear && followsLoad(old, cur) {
 			m.Verdict, m.WithinTolerance = result.FollowsOfferedLoad, true
 		}
@@ -119,7 +120,7 @@ func (k *comparer) findingsWithout(s, other *result.Strategy) []result.Diagnosti
 		node := d.Name(result.NodeRef)
 		willEvict := d.Rule == rule.OutOfMemory && d.Severity == result.Minor && onlyCachesGrow(&s.Data)
 		isNoBusier := isRelative && utilizationOf(other, node) >= utilizationOf(s, node)
-		mayBeChance := !k.paired && d.Seeds < max(2, s.Seeds)
+		mayBeChance := !k.Paired && d.Seeds < max(2, s.Seeds)
 		return d.Severity == result.Info || d.CausedBy != "" || slices.ContainsFunc(other.Diagnostics, same) ||
 			isNoBusier || mayBeChance || willEvict
 	})
@@ -136,76 +137,23 @@ func utilizationOf(s *result.Strategy, node string) float64 {
 // metric compares one metric, given its value for each seed.
 func (k *comparer) metric(q result.Quantity, before, after []float64) result.MetricChange {
 	info := q.Metric.Info()
-	how := info.Compare
 	c := result.MetricChange{Quantity: q.String(), Metric: q.Metric, Selector: q.Selector, Label: q.ComparedLabel(),
-		Unit: string(info.Unit), Before: k.mean(before), After: k.mean(after),
-		IsResource: how.InPoints && !info.HigherIsBetter}
+		Topic: q.Topic, Unit: string(info.Unit), IsResource: info.Compare.InPoints && !info.HigherIsBetter}
 	if q.Topic == metric.AboutCost {
 		c.Currency = cmp.Or(k.currencies[1], k.currencies[0])
 		if c.Currency != k.currencies[0] {
-			c.Before = k.mean(nil) // Amounts in different currencies cannot be compared.
+			before = nil // Amounts in different currencies cannot be compared.
 		}
 	}
+	change := k.Values(info.Compare, info.HigherIsBetter, before, after)
+	c.Before, c.After, c.Verdict = change.Before, change.After, change.Verdict
 	c.Change = result.Number(c.After.Mean/c.Before.Mean - 1)
-	difference := c.After.Mean - c.Before.Mean
-	allowance := how.Allowance(c.Before.Mean, k.tolerance)
-	c.Topic, c.Limit = q.Topic, result.Number(c.Before.Mean+allowance)
+	c.Limit = result.Number(c.Before.Mean + change.Allowance)
 	if info.HigherIsBetter {
-		c.Limit = result.Number(c.Before.Mean - allowance)
+		c.Limit = result.Number(c.Before.Mean - change.Allowance)
 	}
-	isWorse := (difference < 0) == info.HigherIsBetter
-	isRegression := isWorse && math.Abs(difference) > allowance
-	// With different seeds, each of the many metrics is a chance for a false alarm. The intervals
-	// must then be further apart than the tolerance, and a single seed proves nothing.
-	isApart := min(c.Before.N, c.After.N) > 1 && max(c.After.Low-c.Before.High, c.Before.Low-c.After.High) > allowance
-	switch {
-	case math.IsNaN(difference):
-		c.Verdict = result.IsUnknown
-	case math.Abs(difference) <= how.Resolution:
-		c.Verdict = result.IsSame
-	case !isApart && !k.pairsDiffer(how.Scale, before, after):
-		c.Verdict, c.Suspected = result.IsUnclear, isRegression
-	case isWorse:
-		c.Verdict = result.IsWorse
-	case how.IsInventory:
-		c.Verdict = result.IsLower
-	default:
-		c.Verdict = result.IsBetter
-	}
+	isRegression := -change.Gain > change.Allowance
+	c.Suspected = c.Verdict == result.IsUnclear && isRegression
 	c.WithinTolerance = c.Verdict != result.IsWorse || !isRegression
 	return c
-}
-
-// pairsDiffer reports whether runs with the same seeds show a real difference: the interval of the
-// differences excludes 0 or, because few seeds make it wide, every seed moves in the same direction
-// by more than the tolerance.
-func (k *comparer) pairsDiffer(scale metric.Scale, before, after []float64) bool {
-	if !k.paired {
-		return false
-	}
-	var differences []float64
-	allRise, allFall := true, true
-	for i, was := range before {
-		d, allowance := after[i]-was, scale.Allowance(was, k.tolerance)
-		allRise = allRise && d > allowance
-		allFall = allFall && d < -allowance
-		if !slices.Contains(before, 0) {
-			d /= was // gives every seed the same weight
-		}
-		differences = append(differences, d)
-	}
-	mean := k.mean(differences)
-	return mean.Low > 0 || mean.High < 0 || allRise || allFall
-}
-
-// seedValues returns the value of a metric in each run of s, or nil if any run lacks it.
-func seedValues(s *result.Strategy, key result.MetricKey) (values []float64) {
-	for _, run := range s.Runs {
-		v, ok := run.Values[key]
-		if !ok {
-			return nil
-		}
-		values = append(values, v)
-	}
-	return values
 }

@@ -888,7 +888,7 @@ func TestSharedKeys(t *testing.T) {
 		t.Run(test.name, func(t *testing.T) {
 			before, after := sharing(t, test.before...), sharing(t, test.after...)
 			from := tier.Pick[source](t, aligned, simulated)
-			if test.before[0] == rare { // In a run, shared keys have the size that their first workload gives them.
+			if test.before[0] == rare { // In a run, shared keys have the largest size that a workload states.
 				from = aligned
 			}
 			checkEffect(t, from, before, after, test.failure, test.want)

@@ -12,6 +12,7 @@ import (
 	"hotslot/internal/run/lab"
 	"hotslot/internal/scenario"
 	"hotslot/internal/scenario/catalog"
+	"hotslot/internal/scenario/diff"
 	"hotslot/internal/search/capacity"
 	"hotslot/internal/text"
 	"hotslot/result"
@@ -130,24 +131,7 @@ func (r *reviewer) differs(strategy *scenario.Strategy, means ...result.Means) b
 // isSituation reports whether a strategy describes another load, data set, environment or event.
 func (r *reviewer) isSituation(s *scenario.Strategy) bool {
 	return r.differs(s, result.TakesEnvironment, result.TakesEvent, result.TakesWorkers) ||
-		peakRate(&s.Settings) != peakRate(r.settings) ||
-		dropsRequests(&s.Settings, r.settings) || dropsKeys(&s.Settings, r.settings)
-}
-
-// dropsRequests reports whether some open-loop workload sends less in s than today.
-func dropsRequests(s, today *scenario.Settings) bool {
-	const rounding = 0.999
-	rate := func(s *scenario.Settings, name string) float64 {
-		w := workloadNamed(s, name)
-		rate := s.PeakRate(w) + w.ReadRate
-		if c := w.OnOff; c != nil {
-			rate *= c.On.Mean().Seconds() / (c.On.Mean() + c.Off.Mean()).Seconds()
-		}
-		return rate
-	}
-	return slices.ContainsFunc(today.Workloads, func(w scenario.Workload) bool {
-		return !w.IsClosedLoop() && rate(s, w.Name) < rounding*rate(today, w.Name)
-	})
+		diff.Between(&r.scenario.Strategies[0], s).Question != nil || dropsKeys(&s.Settings, r.settings)
 }
 
 // workloadNamed returns the workload of s with the given name, or an empty one.

@@ -104,7 +104,10 @@ func (r *reviewer) findRemedies(ctx context.Context, o *option, run test) ([][]c
 			if err := r.simulateCandidate(ctx, o, c, run); err != nil {
 				return err
 			}
-			hasCaveat := slices.ContainsFunc(c.Proposals, func(p advice.Proposal) bool { return p.Caveats != nil })
+			hasCaveat := slices.ContainsFunc(
+				c.Proposals,
+				func(p advice.Proposal) bool { return p.Caveats.Catches() != nil },
+			)
 			isSolved = isSolved || c.Result != nil && c.Result.SLO.IsMet() && !hasCaveat
 		}
 		return nil
@@ -113,8 +116,15 @@ func (r *reviewer) findRemedies(ctx context.Context, o *option, run test) ([][]c
 	if err := r.simulateCandidate(ctx, o, original, run); err != nil {
 		return nil, err
 	}
-	ranked, err := advice.Explore(original, simulate, o.canUse)
-	isSure := func(c *advice.Candidate) bool { return len(c.Result.Caveats) == 0 }
+	load := func(c *advice.Candidate) (*scenario.Settings, error) {
+		changed, err := r.newOption(o.with(changesOf(c)...))
+		if err != nil {
+			return nil, err
+		}
+		return changed.settings, nil
+	}
+	ranked, err := advice.Explore(original, advice.Workbench{Load: load, Run: simulate, Allows: o.canUse})
+	isSure := func(c *advice.Candidate) bool { return c.Result.Caveats.Catches() == nil }
 	slices.SortStableFunc(ranked, func(a, b *advice.Candidate) int {
 		return ranking.TrueFirst(isSure(a), isSure(b))
 	})
@@ -183,8 +193,9 @@ func (o *option) canUse(p advice.Proposal) bool {
 // changesOf converts the mitigations of c. The review chooses the number of shards itself.
 func changesOf(c *advice.Candidate) (all []change) {
 	for _, p := range c.Proposals {
-		next := change{Change: result.Change{Name: p.Name, Action: p.Description, TradeOff: p.TradeOff}}
-		next.Caveat = strings.Join(p.Caveats, "; ")
+		next := change{Change: result.Change{Name: p.Name, Action: p.Description}}
+		next.TradeOff = strings.Join(p.Caveats.Of(result.SideEffect), "; ")
+		next.Caveat = strings.Join(p.Caveats.Catches(), "; ")
 		for _, setting := range p.Settings {
 			next.ChangesApplication = next.ChangesApplication || scenario.Takes(setting.Path) == result.TakesApplication
 			if setting.Path == capacity.Primaries {

@@ -299,7 +299,7 @@ func (r *reviewer) tradeOffs(o *option) []result.TradeOff {
 	assessed := *run.Strategy
 	ranking.NewBaseline(new(*baseline.Strategy)).Assess(&assessed)
 	shownElsewhere := []result.TradeOffKind{
-		result.Machines, result.Memory, result.MoreHardware, result.IOThreads, result.WindowChanged,
+		result.Machines, result.Memory, result.MoreHardware, result.IOThreads,
 	}
 	if o.has(toValkey) {
 		shownElsewhere = append(shownElsewhere, result.OtherVersion)

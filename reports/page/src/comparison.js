@@ -112,7 +112,8 @@ export function drawStrategyTable(container, table, runs, selected, onSelect) {
         {},
         [name, ...cells].map((cell) => el("td", {}, cell)),
       );
-    const verdict = run.strategy.refuted ? "fail" : run.strategy.slo.verdict;
+    const isRefuted = run.strategy.caveats?.some((caveat) => caveat.kind === "failed-retest");
+    const verdict = isRefuted ? "fail" : run.strategy.slo.verdict;
     return el(
       "tr",
       { class: run === selected && "selected", onclick: () => onSelect(run) },

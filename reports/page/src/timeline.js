@@ -38,7 +38,7 @@ export class Timeline {
   /** Plots run for a reports.View, together with the reference run if the two are comparable. */
   show(run, reference, view) {
     const axis = new TimeAxis(run, chartWidth(this.#container), (view === "cpu" ? 6 : 6.8) * em());
-    const hasOtherFault = run.strategy.trade_offs.some(({ kind }) => OTHER_FAULT.includes(kind));
+    const hasOtherFault = run.strategy.other_question?.some(({ kind }) => OTHER_FAULT.includes(kind));
     const runs = reference?.hasSameDuration(run) && !hasOtherFault ? [run, reference] : [run];
     const resources = run.resources.filter((r) => r.view === view).map((r) => resourceChart(run, r));
     const hasErrors = runs.some(({ series }) => series.errors.some(Boolean));

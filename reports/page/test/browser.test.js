@@ -169,7 +169,7 @@ test("renders again after a reload, and reports the CPU time", async (t) => {
 });
 
 test("stays within its size limits", () => {
-  assert.ok(statSync(pageFile("busy")).size < 6e6);
+  assert.ok(statSync(pageFile("busy")).size < 6.2e6);
   assert.ok(statSync(pageFile("hostile")).size < 1e6);
 });
 

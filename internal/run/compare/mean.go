@@ -1,4 +1,4 @@
-package experiment
+package compare
 
 import (
 	"math"
@@ -9,10 +9,10 @@ import (
 	"hotslot/result"
 )
 
-// An estimator returns the mean of one value per seed, with its 95% confidence
+// An Estimator returns the mean of one value per seed, with its 95% confidence
 // interval. If all values are equal, the interval has zero width. If there are no
 // values, or any is NaN, the mean is unknown.
-type estimator func(x []float64) result.Mean
+type Estimator func(x []float64) result.Mean
 
 // StudentMean is the estimator for a fixed number of seeds. It uses Student's t
 // distribution.

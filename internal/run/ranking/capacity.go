@@ -1,0 +1,43 @@
+package ranking
+
+import (
+	"cmp"
+	"math"
+	"slices"
+
+	"hotslot/result"
+)
+
+// ChooseCapacity sets the winner of c and the decision for it. The order is that of a run, except that the highest load
+// takes the place of the verdict. If c varies a setting, all strategies handle the same load, and their price decides.
+func ChooseCapacity(c *result.Capacity) {
+	all := slices.DeleteFunc(slices.Clone(c.Strategies), func(s result.StrategyCapacity) bool {
+		return s.Certainty != result.Confirmed || s.NoLoadPasses() || len(s.OtherQuestion) > 0
+	})
+	c.Winner, c.Decision = "", nil
+	if len(all) == 0 {
+		return
+	}
+	var lowestPrice, highestLoad float64 = math.Inf(1), 0
+	for _, s := range all {
+		lowestPrice, highestLoad = min(lowestPrice, s.Cost.PricePerMonth), max(highestLoad, float64(s.Factor[0]))
+	}
+	keyOf := func(s result.StrategyCapacity) key {
+		p := Price{Cost: float64(s.Cost.Machines)}
+		if lowestPrice > 0 {
+			p.Cost = math.Round(stepsPerPrice * s.Cost.PricePerMonth / lowestPrice)
+		}
+		shortfall := math.Floor(10 * (1 - float64(s.Factor[0])/highestLoad)) // in steps of 10%
+		outcome := key{holds(result.ByWork, !isLastResort(s.Caveats)), {result.ByCapacity, []float64{shortfall}}}
+		return slices.Concat(outcome, p.With(s.Caveats, false).key())
+	}
+	slices.SortFunc(all, func(x, y result.StrategyCapacity) int {
+		order, _ := keyOf(x).compare(keyOf(y))
+		return cmp.Or(order, cmp.Compare(y.Factor[0], x.Factor[0]), cmp.Compare(x.Name, y.Name))
+	})
+	c.Winner = all[0].Name
+	if len(all) > 1 {
+		_, by := keyOf(all[0]).compare(keyOf(all[1]))
+		c.Decision = &result.Decision{RunnerUp: all[1].Name, Term: by}
+	}
+}

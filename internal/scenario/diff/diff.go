@@ -1,0 +1,155 @@
+// Package diff says how one set of loaded settings differs from another: whether it asks another question, and what
+// it gives up.
+//
+// The question is what a system is asked to withstand: the rates and their steps, unplanned faults, and the measured
+// period. Everything else is the system, including the network, a new workload, and how a planned operation is
+// carried out. Only a change to the system can be a fix.
+package diff
+
+import (
+	"math"
+	"reflect"
+	"slices"
+
+	"hotslot/internal/patch"
+	"hotslot/internal/scenario"
+	"hotslot/result"
+	"hotslot/sim/fault"
+)
+
+// A Difference is what follows from a change of the settings, before anything is simulated.
+type Difference struct {
+	Question []result.TradeOff // see [result.Strategy.OtherQuestion]
+	Caveats  result.Caveats
+}
+
+// Of returns the difference between two settings.
+//
+// A setting that differs adds its [Price] to the caveats only if it is among those in chosen. The others follow from
+// another choice, such as a client library.
+func Of(before, after *scenario.Settings, chosen patch.Patch) Difference {
+	v := sides{before, after}
+	d := Difference{Question: slices.Concat(v.otherLoad(), v.otherEvents()), Caveats: v.caveats(chosen)}
+	if before.Duration != after.Duration || before.Warmup != after.Warmup {
+		d.Question = append(d.Question, result.TradeOff{Kind: result.WindowChanged})
+	}
+	return d
+}
+
+// Between is like [Of] for two strategies of a scenario.
+func Between(before, after *scenario.Strategy) Difference {
+	return Of(&before.Settings, &after.Settings, slices.Concat(before.Changes, after.Changes))
+}
+
+// sides holds the settings that are compared.
+type sides struct{ before, after *scenario.Settings }
+
+// otherLoad returns the change to the whole load, and those to single workloads. A workload that a new one takes
+// over from is part of the system, as are workers and jobs, whose pace the system chooses. What they leave undone
+// shows in a run.
+func (v sides) otherLoad() (all []result.TradeOff) {
+	load := v.after.LoadFactor() / v.before.LoadFactor()
+	if load != 1 {
+		return []result.TradeOff{{Kind: result.OtherLoad, Value: load}}
+	}
+	addsWorkload := slices.ContainsFunc(v.after.Workloads, func(w scenario.Workload) bool {
+		return workload(v.before, w.Name) == nil
+	})
+	for i := range v.before.Workloads {
+		was := &v.before.Workloads[i]
+		is := workload(v.after, was.Name)
+		switch factor := v.rateFactor(was, is); {
+		case addsWorkload && factor < 1:
+		case factor == 0:
+			all = append(all, result.TradeOff{Kind: result.WorkloadOff, Subject: was.Name})
+		case factor != 1 || !hasSameSchedule(was, is):
+			all = append(all, result.TradeOff{Kind: result.OtherLoad, Value: factor, Subject: was.Name})
+		}
+	}
+	return all
+}
+
+// rateFactor returns the peak rate of a workload as a multiple of what it was. It is 1 if the same keys are only
+// grouped into other batches.
+func (v sides) rateFactor(was, is *scenario.Workload) float64 {
+	const rounding = 0.001 // of a rate that was divided by hand
+	if is == nil {
+		return 0
+	}
+	if was.Workers+is.Workers > 0 || was.Kind.Info().Periodic {
+		return 1
+	}
+	before, after := v.before.PeakRate(was)+was.ReadRate, v.after.PeakRate(is)+is.ReadRate
+	keys := after * float64(is.BatchSize()) / (before * float64(was.BatchSize()))
+	if before == 0 || math.Abs(after/before-1) < rounding || math.Abs(keys-1) < rounding {
+		return 1
+	}
+	return after / before
+}
+
+func hasSameSchedule(a, b *scenario.Workload) bool {
+	return slices.Equal(a.Steps, b.Steps) && reflect.DeepEqual(a.Ramp, b.Ramp) && reflect.DeepEqual(a.OnOff, b.OnOff)
+}
+
+// workload returns the workload of s with the given name, or nil.
+func workload(s *scenario.Settings, name string) *scenario.Workload {
+	if i := slices.IndexFunc(s.Workloads, func(w scenario.Workload) bool { return w.Name == name }); i >= 0 {
+		return &s.Workloads[i]
+	}
+	return nil
+}
+
+// otherEvents returns the events of the question that are turned off, changed or added.
+func (v sides) otherEvents() (all []result.TradeOff) {
+	for _, was := range v.before.Events {
+		is := event(v.after, was.Name)
+		isReplaced := was.MovesSlots() && slices.ContainsFunc(v.after.Events, fault.Event.MovesSlots)
+		if mustHappen(&was) && is == nil && !isReplaced {
+			all = append(all, result.TradeOff{Kind: result.EventOff, Subject: was.Name})
+		}
+	}
+	for _, is := range v.after.Events {
+		if !is.When.Never() && !v.asksTheSame(event(v.before, is.Name), is) {
+			all = append(all, result.TradeOff{Kind: result.EventChanged, Subject: is.Name})
+		}
+	}
+	return all
+}
+
+// event returns the event of s with the given name, or nil if there is none or it is turned off.
+func event(s *scenario.Settings, name string) *fault.Event {
+	if i := slices.IndexFunc(s.Events, func(e fault.Event) bool { return e.Name == name && !e.When.Never() }); i >= 0 {
+		return &s.Events[i]
+	}
+	return nil
+}
+
+// mustHappen reports whether e is a fault, a restart or a migration, which a strategy cannot simply leave out.
+func mustHappen(e *fault.Event) bool {
+	return !e.When.Never() && (e.Do.Has(fault.Fault) || e.Do.Has(fault.ShutsDown) || e.MovesSlots())
+}
+
+// isPlanned reports whether an operator or the application chooses how e is carried out.
+func isPlanned(e *fault.Event) bool {
+	isCommand := e.Do == fault.DoSlowCommand || e.Do == fault.DoFlushAll
+	return e.Planned || isCommand || e.Do.Has(fault.Operation) || e.Do.Has(fault.ShutsDown)
+}
+
+// asksTheSame reports whether an event that happens asks the same of the system as it did before. It was nil if it did
+// not happen.
+func (v sides) asksTheSame(was *fault.Event, is fault.Event) bool {
+	switch {
+	case was == nil:
+		return !is.Do.Has(fault.Fault)
+	case isPlanned(was):
+		return isPlanned(&is)
+	}
+	// An operator can delay the restart after a crash, and can keep the data by turning on persistence.
+	if was.Restarts() && is.For > was.For {
+		is.For, is.Random.For = was.For, was.Random.For
+	}
+	if v.before.Node.AppendOnly != v.after.Node.AppendOnly {
+		is.KeepData = was.KeepData
+	}
+	return reflect.DeepEqual(*was, is)
+}

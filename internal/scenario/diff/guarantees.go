@@ -1,0 +1,122 @@
+package diff
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"hotslot/internal/patch"
+	"hotslot/internal/scenario"
+	"hotslot/internal/text"
+	"hotslot/result"
+	"hotslot/sim/wire"
+	"hotslot/workloads"
+)
+
+// A technique is a way of serving a workload that gives up a guarantee.
+type technique struct {
+	givesUp workloads.Guarantee
+	isUsed  func(*scenario.Settings, *scenario.Workload) bool
+}
+
+// techniques lists those that take more than one setting to recognize. The others are in [Adjustables].
+var techniques = []technique{
+	{workloads.FreshReads, func(s *scenario.Settings, w *scenario.Workload) bool {
+		return s.ReadFromOf(w).UsesReplicas()
+	}},
+	{workloads.FreshReads, func(s *scenario.Settings, w *scenario.Workload) bool { return s.CacheOf(w).Entries > 0 }},
+	{workloads.FreshReads, func(s *scenario.Settings, w *scenario.Workload) bool { return s.CacheOf(w).Coalesces() }},
+	{workloads.FreshReads, func(s *scenario.Settings, _ *scenario.Workload) bool { return s.Proxy.Cache.Enabled() }},
+	{workloads.FreshReads, func(_ *scenario.Settings, w *scenario.Workload) bool { return w.Copies > 1 }},
+	{workloads.WholeKeys, func(_ *scenario.Settings, w *scenario.Workload) bool {
+		return isSplit(w) && w.Elements == 0 || w.FlushInterval > 0
+	}},
+	{workloads.WholeCollections, func(_ *scenario.Settings, w *scenario.Workload) bool {
+		return isSplit(w) && w.Elements > 0
+	}},
+	{workloads.Retention, func(s *scenario.Settings, w *scenario.Workload) bool {
+		policy := s.Node.MaxmemoryPolicy
+		return strings.HasPrefix(policy, "allkeys-") || strings.HasPrefix(policy, "volatile-") && !w.TTL.IsZero()
+	}},
+	{workloads.Retention, func(_ *scenario.Settings, w *scenario.Workload) bool {
+		return slices.ContainsFunc(w.Sent(), func(c wire.Command) bool { return c.Trims() && !c.Adds() })
+	}},
+	{workloads.Durability, func(_ *scenario.Settings, w *scenario.Workload) bool { return w.BuffersWrites() }},
+	{
+		workloads.Durability,
+		func(s *scenario.Settings, _ *scenario.Workload) bool { return s.Cluster.Replicas.Max() == 0 },
+	},
+}
+
+// isSplit reports whether the values of w are divided among several keys. Queues, channels and independent shards
+// have no whole value.
+func isSplit(w *scenario.Workload) bool {
+	isMessaging := w.Purpose == workloads.PurposeQueue || w.ConsumerProtocol() != nil ||
+		slices.ContainsFunc(w.Sent(), wire.Command.Publishes)
+	return w.Shards > 1 && !w.IndependentShards && !isMessaging
+}
+
+// withoutGuarantee has the caveat for a workload whose purpose is unknown. Each text follows the workload's name.
+var withoutGuarantee = []struct {
+	workloads.Guarantee
+	result.Caveat
+}{
+	{workloads.FreshReads, caveat("can tolerate stale reads").Caveat},
+	{workloads.WholeKeys, caveat("is not a lock, a limit or an ID").Caveat},
+	{workloads.WholeCollections, caveat("needs no atomicity across a collection").Caveat},
+	{workloads.Retention, caveat("can lose old data").Caveat},
+	{workloads.Durability, priced(result.DataRisk, "can lose writes in a crash").Caveat},
+}
+
+// caveats returns the prices of the chosen settings, and compares the guarantees that are given up with what the
+// workloads are for. A workload whose purpose does not need a guarantee adds nothing.
+func (v sides) caveats(chosen patch.Patch) (all result.Caveats) {
+	var everywhere []workloads.Guarantee
+	for _, price := range v.prices(chosen) {
+		all, everywhere = all.With(price.Caveat), append(everywhere, price.GivesUp)
+	}
+	for _, without := range withoutGuarantee {
+		g := without.Guarantee
+		var unknown []string
+		var age time.Duration // of their cached values
+		for i := range v.after.Workloads {
+			switch w := &v.after.Workloads[i]; {
+			case !canNotice(w, g) || !slices.Contains(everywhere, g) && !v.givesUp(w, g):
+			case w.Purpose == "":
+				unknown, age = append(unknown, w.Name), max(age, v.after.CacheOf(w).TTL.Mean())
+			case slices.Contains(workloads.Needs[w.Purpose], g):
+				conflict := fmt.Sprintf("%s is a %s, which needs %s", w.Name, w.Purpose, g)
+				all = all.With(result.Caveat{Kind: result.BreaksPurpose, Text: conflict})
+			}
+		}
+		if unknown == nil {
+			continue
+		}
+		subject, predicate := text.List(slices.Sorted(slices.Values(unknown))), without.Text
+		if len(unknown) > 1 {
+			subject = "each of " + subject
+		}
+		if g == workloads.FreshReads && age > 0 {
+			predicate = "can tolerate reads about " + text.Seconds(age.Seconds()) + " old"
+		}
+		all = all.With(result.Caveat{Kind: without.Kind, Text: "only if " + subject + " " + predicate})
+	}
+	return all
+}
+
+// givesUp reports whether w now uses a technique that gives up g, and did not before.
+func (v sides) givesUp(w *scenario.Workload, g workloads.Guarantee) bool {
+	was := workload(v.before, w.Name)
+	return was != nil && slices.ContainsFunc(techniques, func(t technique) bool {
+		return t.givesUp == g && t.isUsed(v.after, w) && !t.isUsed(v.before, was)
+	})
+}
+
+// canNotice reports whether w has the reads or writes to which g applies.
+func canNotice(w *scenario.Workload, g workloads.Guarantee) bool {
+	if g == workloads.FreshReads {
+		return w.ReadShare() > 0
+	}
+	return g != workloads.Durability || w.ReadShare() < 1
+}
