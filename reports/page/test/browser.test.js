@@ -519,7 +519,11 @@ const finishedLessons = (page) =>
 
 test("progress in the lessons survives a reload until it is reset", async () => {
   const page = await open("lessons", { fragment: "#slots", reducedMotion: "reduce" });
-  const visit = (id) => page.click(`nav [href="#${id}"]`);
+  const visit = async (id) => {
+    await page.click(`nav [href="#${id}"]`);
+    // The previous lesson stays in view until the hashchange event, which comes after the click.
+    await page.locator(`article[data-lesson=${id}]`).waitFor();
+  };
   const shown = (selector) => page.locator(`article:not([hidden]) ${selector}`);
   await shown("[data-correct]").click(); // Its tasks remain.
   await visit("stale");
