@@ -327,9 +327,11 @@ func (p *pass) coverSLOs() {
 	}
 }
 
-// blameBottleneck makes the most harmful finding explain c, if clients can notice it.
+// blameBottleneck makes the most harmful finding explain c, a limit on throughput, if clients can notice it and the
+// offered load is not simply too low.
 func (p *pass) blameBottleneck(c result.Condition) {
-	if len(p.found) == 0 {
+	isOutOfReach := c.Quantity.Metric == metric.Throughput && !p.s.IsClosedLoop() && p.s.Offered < float64(c.Low)
+	if len(p.found) == 0 || isOutOfReach {
 		return
 	}
 	f := slices.MinFunc(p.found, func(a, b *finding) int { return compareDiagnostics(a.Diagnostic, b.Diagnostic) })

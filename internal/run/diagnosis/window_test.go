@@ -110,3 +110,11 @@ func TestBacklogCarriesItsCauseIntoTheWindow(t *testing.T) {
 	s := variant(t, "stall-backlog", "cluster.primaries", `slo = ["`+slo+"\"]\ncluster.primaries")
 	checkExplains(t, s, slo, "stall", "hiccup", "")
 }
+
+// No finding is to blame if the SLO asks for more throughput than is offered.
+func TestThroughputBeyondTheLoad(t *testing.T) {
+	s := disturbed(t, disturbances[0].at("pause", 2000, 100), "throughput >= 400/s")
+	if d := s.Diagnostic(result.Minor, "stall"); d == nil || len(d.SLOs) > 0 {
+		t.Errorf("got %+v, want a stall that explains no SLO", d)
+	}
+}
