@@ -167,7 +167,7 @@ func formatLimitation(c result.TradeOff) string {
 		if c.Subject == "" {
 			return text.Factor(c.Value) + " the offered load"
 		} else if c.Value == 1 {
-			return "changes the schedule of " + c.Subject
+			return "changes the traffic pattern of " + c.Subject
 		}
 		return text.Factor(c.Value) + " the rate of " + c.Subject
 	case result.EventOff:

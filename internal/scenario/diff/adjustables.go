@@ -24,6 +24,7 @@ type Adjustable struct {
 	IsQuirk bool
 
 	least       any  // a choice that is below all of the values; any other is taken to be above them
+	lowestSafe  any  // a value below this one is a last resort
 	zeroIsNever bool // 0 stands for no limit, and so comes after all other values
 }
 
@@ -74,7 +75,11 @@ func (v sides) prices(chosen patch.Patch) (all []Price) {
 		if is > was {
 			all = append(all, row.Higher)
 		} else if is < was {
-			all = append(all, row.Lower)
+			price := row.Lower
+			if row.lowestSafe != nil && is < row.Position(row.lowestSafe) {
+				price.Kind = result.LastResort
+			}
+			all = append(all, price)
 		}
 	}
 	return all
@@ -136,7 +141,7 @@ var Adjustables = []Adjustable{
 	{Path: "client.pipelined", IsQuirk: true, Higher: tradeOff("a slow reply delays those behind it")},
 	{Path: "client.read_from", Values: []any{"primary"},
 		Lower:  tradeOff("the primaries serve all reads"),
-		Higher: readingStale("a read can miss a recent write")},
+		Higher: tradeOff("a read can miss a recent write")},
 	{Path: "client.check_replicas"},
 	{Path: "client.stateless", Values: onlyOff},
 	{Path: "client.subscribe_to_sentinels", Lower: noticesLater},
@@ -202,8 +207,8 @@ var Adjustables = []Adjustable{
 	{Path: "client.chunk_first", Values: onlyOff},
 	{Path: "proxy.assign", Values: []any{"even"}},
 
-	{Path: "cluster.node_timeout", Values: failureTimeouts, Lower: detectsSooner, Higher: detectsLater},
-	{Path: "cluster.down_after", Values: failureTimeouts, Lower: detectsSooner, Higher: detectsLater},
+	{Path: "cluster.node_timeout", Values: failureTimeouts, lowestSafe: sec, Lower: detectsSooner, Higher: detectsLater},
+	{Path: "cluster.down_after", Values: failureTimeouts, lowestSafe: sec, Lower: detectsSooner, Higher: detectsLater},
 	{Path: "cluster.failover_timeout", Values: []any{30 * sec, 3 * time.Minute},
 		Lower: caveat("a slow failover is abandoned")},
 	{Path: "cluster.quorum", Lower: caveat("fewer Sentinels can start a failover")},

@@ -1,12 +1,14 @@
 // Package diff says how one set of loaded settings differs from another: whether it asks another question, and what
 // it gives up.
 //
-// The question is what a system is asked to withstand: the rates and their steps, unplanned faults, and the measured
-// period. Everything else is the system, including the network, a new workload, and how a planned operation is
-// carried out. Only a change to the system can be a fix.
+// The question is what a system is asked to withstand: the rates, their steps and the popularity of keys, unplanned
+// faults, when and where a planned operation takes place, and the measured period. Everything else is the system,
+// including the network, a new workload, and how a planned operation is carried out. Only a change to the system can
+// be a fix.
 package diff
 
 import (
+	"cmp"
 	"math"
 	"reflect"
 	"slices"
@@ -44,35 +46,52 @@ func Between(before, after *scenario.Strategy) Difference {
 // sides holds the settings that are compared.
 type sides struct{ before, after *scenario.Settings }
 
-// otherLoad returns the change to the whole load, and those to single workloads. A workload that a new one takes
-// over from is part of the system, as are workers and jobs, whose pace the system chooses. What they leave undone
+// otherLoad returns the change to the whole load, and those to single workloads. A workload whose load new ones
+// take over is part of the system, as are workers and jobs, whose pace the system chooses. What they leave undone
 // shows in a run.
 func (v sides) otherLoad() (all []result.TradeOff) {
 	load := v.after.LoadFactor() / v.before.LoadFactor()
 	if load != 1 {
 		return []result.TradeOff{{Kind: result.OtherLoad, Value: load}}
 	}
-	addsWorkload := slices.ContainsFunc(v.after.Workloads, func(w scenario.Workload) bool {
-		return workload(v.before, w.Name) == nil
-	})
 	for i := range v.before.Workloads {
 		was := &v.before.Workloads[i]
 		is := workload(v.after, was.Name)
 		switch factor := v.rateFactor(was, is); {
-		case addsWorkload && factor < 1:
+		case factor < 1 && v.replacesLoad():
 		case factor == 0:
 			all = append(all, result.TradeOff{Kind: result.WorkloadOff, Subject: was.Name})
-		case factor != 1 || !hasSameSchedule(was, is):
+		case factor != 1 || !hasSamePattern(was, is):
 			all = append(all, result.TradeOff{Kind: result.OtherLoad, Value: factor, Subject: was.Name})
 		}
 	}
 	return all
 }
 
+// rounding is the relative error of a rate that was divided by hand.
+const rounding = 0.001
+
+// replacesLoad reports whether new workloads make up for what the others have lost, in operations or in keys.
+func (v sides) replacesLoad() bool {
+	var lostOperations, lostKeys, operations, keys float64
+	for i := range v.before.Workloads {
+		was := &v.before.Workloads[i]
+		lost := float64(v.before.PeakRate(was) * max(0, 1-v.rateFactor(was, workload(v.after, was.Name))))
+		lostOperations += lost
+		lostKeys += float64(lost * float64(was.BatchSize()))
+	}
+	for i := range v.after.Workloads {
+		if w := &v.after.Workloads[i]; workload(v.before, w.Name) == nil {
+			operations += v.after.PeakRate(w)
+			keys += float64(v.after.PeakRate(w) * float64(w.BatchSize()))
+		}
+	}
+	return operations > 0 && max(operations/lostOperations, keys/lostKeys) > 1-rounding
+}
+
 // rateFactor returns the peak rate of a workload as a multiple of what it was. It is 1 if the same keys are only
 // grouped into other batches.
 func (v sides) rateFactor(was, is *scenario.Workload) float64 {
-	const rounding = 0.001 // of a rate that was divided by hand
 	if is == nil {
 		return 0
 	}
@@ -87,8 +106,12 @@ func (v sides) rateFactor(was, is *scenario.Workload) float64 {
 	return after / before
 }
 
-func hasSameSchedule(a, b *scenario.Workload) bool {
-	return slices.Equal(a.Steps, b.Steps) && reflect.DeepEqual(a.Ramp, b.Ramp) && reflect.DeepEqual(a.OnOff, b.OnOff)
+// hasSamePattern reports whether two workloads spread their load in the same way over time and over their keys.
+func hasSamePattern(a, b *scenario.Workload) bool {
+	pattern := func(w *scenario.Workload) []any {
+		return []any{w.Steps, w.Ramp, w.OnOff, w.Popularity, w.WritePopularity, w.Weights, w.TagWeights}
+	}
+	return reflect.DeepEqual(pattern(a), pattern(b))
 }
 
 // workload returns the workload of s with the given name, or nil.
@@ -142,7 +165,10 @@ func (v sides) asksTheSame(was *fault.Event, is fault.Event) bool {
 	case was == nil:
 		return !is.Do.Has(fault.Fault)
 	case isPlanned(was):
-		return isPlanned(&is)
+		// Where slots go is the system's choice.
+		isSameTarget := was.MovesSlots() || reflect.DeepEqual(was.Nodes, is.Nodes)
+		return isPlanned(&is) && reflect.DeepEqual(was.When, is.When) && isSameTarget &&
+			commandTime(&is) >= (1-rounding)*commandTime(was)
 	}
 	// An operator can delay the restart after a crash, and can keep the data by turning on persistence.
 	if was.Restarts() && is.For > was.For {
@@ -152,4 +178,17 @@ func (v sides) asksTheSame(was *fault.Event, is fault.Event) bool {
 		is.KeepData = was.KeepData
 	}
 	return reflect.DeepEqual(*was, is)
+}
+
+// commandTime returns the work of a slow command in seconds, or in seconds per second if it repeats without end.
+// It is 0 for other events.
+func commandTime(e *fault.Event) float64 {
+	each := cmp.Or(e.Random.Duration.Mean(), e.Duration).Seconds()
+	switch every := e.Random.Every.Mean(); {
+	case e.Do != fault.DoSlowCommand:
+		return 0
+	case every > 0 && e.Random.MaxCount == 0:
+		return each / every.Seconds()
+	}
+	return each * float64(max(1, e.Random.MaxCount))
 }

@@ -76,6 +76,7 @@ func (v sides) caveats(chosen patch.Patch) (all result.Caveats) {
 	for _, price := range v.prices(chosen) {
 		all, everywhere = all.With(price.Caveat), append(everywhere, price.GivesUp)
 	}
+	all = all.With(v.lessData(chosen)...)
 	for _, without := range withoutGuarantee {
 		g := without.Guarantee
 		var unknown []string
@@ -101,6 +102,23 @@ func (v sides) caveats(chosen patch.Patch) (all result.Caveats) {
 			predicate = "can tolerate reads about " + text.Seconds(age.Seconds()) + " old"
 		}
 		all = all.With(result.Caveat{Kind: without.Kind, Text: "only if " + subject + " " + predicate})
+	}
+	return all
+}
+
+// lessData returns a condition for each workload that is chosen to have less data, because no run can check that the
+// application could do with it.
+func (v sides) lessData(chosen patch.Patch) (all []result.Caveat) {
+	size := func(w *scenario.Workload) float64 {
+		return float64(max(w.Count, len(w.KeyList))) * float64(max(1, w.Elements)) * float64(w.ValueSize)
+	}
+	for i := range v.after.Workloads {
+		is := &v.after.Workloads[i]
+		was := workload(v.before, is.Name)
+		if was != nil && chosen.Touches(patch.Workload(is.Name)) && size(is) < (1-rounding)*size(was) {
+			clause := fmt.Sprintf("only if %s can do with %s of its data", is.Name, text.Percent(size(is)/size(was)))
+			all = append(all, result.Caveat{Kind: result.Conditional, Text: clause})
+		}
 	}
 	return all
 }
