@@ -113,6 +113,9 @@ func capacitySections(c *result.Capacity) []doc.Block {
 	} else if answer := loadAnswer(c); answer != "" {
 		s.Add("ANSWER", answer)
 	}
+	if c.Vary != "" && c.Decision != nil { // That answer lists all strategies.
+		s.Add("", "The best choice is "+c.Winner+".")
+	}
 	s.Lines = append(s.Lines, decisionLines(c.Decision)...)
 	var causes messageGroups
 	for _, strategy := range c.Strategies {

@@ -36,9 +36,10 @@ func Conclusion(r *result.Result) string {
 // shortfalls says, for each term of the order, why a strategy comes second.
 var shortfalls = map[result.Term]string{
 	result.ByWork:      "leaves work undone or is a last resort",
-	result.ByVerdict:   "does not meet the SLO",
+	result.ByDuration:  "needs a longer run",
+	result.ByVerdict:   "misses the SLO",
+	result.ByCertainty: "is inconclusive",
 	result.ByMiss:      "misses the SLO by more",
-	result.ByRelief:    "leaves a part of the problem",
 	result.ByCapacity:  "handles less load",
 	result.ByHeadroom:  "has almost no headroom",
 	result.ByDataRisk:  "can lose or duplicate data",

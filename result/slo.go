@@ -76,10 +76,11 @@ type Term string
 const (
 	ByImprovement Term = "improvement" // see [Strategy.Improves]
 	ByWork        Term = "work"        // it does all the work, and is no last resort
+	ByDuration    Term = "duration"    // its run is long enough for a verdict
 	ByVerdict     Term = "verdict"     // it meets the SLO
+	ByCertainty   Term = "certainty"   // takes the place of ByVerdict if the runner-up is inconclusive
 	ByMiss        Term = "miss"        // how far it misses the stated objectives, and then the default ones
-	ByRelief      Term = "relief"      // the baseline meets the SLO too, but its indicator falls to 0
-	ByCapacity    Term = "capacity"    // takes the place of the previous three in a [Capacity]
+	ByCapacity    Term = "capacity"    // takes the place of the verdict and the miss in a [Capacity]
 	ByHeadroom    Term = "headroom"    // see [Strategy.LacksHeadroom]
 	ByDataRisk    Term = "data-risk"   // it does not put data at risk
 	ByCost        Term = "cost"

@@ -2,7 +2,7 @@
 // trade-offs. It does not judge them: that is up to the thresholds of the SLO.
 //
 // The order is that of a sort key, whose terms are the values of [result.Term]. A key depends only on its strategy
-// and on the baseline, so the order is total, and does not depend on that of the file. Measurements enter a key in
+// and on the [Baseline], so the order is total, and does not depend on that of the file. Measurements enter a key in
 // fixed steps, so that noise rarely decides.
 package ranking
 
@@ -96,9 +96,9 @@ func (b *Baseline) key(s *result.Strategy) key {
 	outcome := key{
 		holds(result.ByImprovement, s.Improves),
 		holds(result.ByWork, doesTheWork(s)),
+		holds(result.ByDuration, s.SLO.Verdict != result.Inconclusive || len(s.SLO.Unfinished) == 0),
 		holds(result.ByVerdict, s.SLO.IsMet()),
 		{result.ByMiss, miss(s)},
-		holds(result.ByRelief, b.strategy.SLO.IsMet() && s.Indicator == 0 && !b.Indicator.HigherIsBetter),
 		holds(result.ByHeadroom, !s.SLO.IsMet() || !s.LacksHeadroom()),
 	}
 	return slices.Concat(outcome, b.Price(s).key(), key{{result.ByMargin, b.margin(s)}})
@@ -110,23 +110,31 @@ func (b *Baseline) Compare(x, y *result.Strategy) int {
 	return cmp.Or(order, cmp.Compare(x.Name, y.Name))
 }
 
-// Outranks reports whether x precedes y for a better reason than its margin or its name.
+// Outranks reports whether x precedes y, and it is no tie.
 func (b *Baseline) Outranks(x, y *result.Strategy) bool {
-	order, by := b.key(x).compare(b.key(y))
-	return order < 0 && by != result.ByMargin
+	return b.Compare(x, y) < 0 && b.decidingTerm(x, y) != result.ByName
 }
 
 // Decide says why the first of the sorted strategies precedes the second. It returns nil unless both improve on the
-// baseline. A margin that the comparison of their metrics does not confirm is a tie.
+// baseline.
 func (b *Baseline) Decide(sorted []*result.Strategy) *result.Decision {
 	if len(sorted) < 2 || !sorted[1].Improves {
 		return nil
 	}
-	_, by := b.key(sorted[0]).compare(b.key(sorted[1]))
-	if by == result.ByMargin && !b.isBetterInAny(sorted[0], sorted[1]) {
-		by = result.ByName
+	return &result.Decision{RunnerUp: sorted[1].Name, Term: b.decidingTerm(sorted[0], sorted[1])}
+}
+
+// decidingTerm returns the term by which x precedes y. A margin that the comparison of their metrics does not confirm
+// is a tie.
+func (b *Baseline) decidingTerm(x, y *result.Strategy) result.Term {
+	switch _, by := b.key(x).compare(b.key(y)); {
+	case by == result.ByMargin && !b.isBetterInAny(x, y):
+		return result.ByName
+	case by == result.ByVerdict && y.SLO.Verdict == result.Inconclusive:
+		return result.ByCertainty
+	default:
+		return by
 	}
-	return &result.Decision{RunnerUp: sorted[1].Name, Term: by}
 }
 
 // IsSolution reports whether an assessed strategy leaves nothing to improve but its price and its margin.
@@ -134,11 +142,10 @@ func IsSolution(s *result.Strategy) bool {
 	return s.Improves && doesTheWork(s) && s.SLO.IsMet() && !s.LacksHeadroom()
 }
 
-// doesTheWork reports whether s does all that was asked for in its run, and is no last resort.
+// doesTheWork reports whether s does all that was asked for, and is no last resort.
 func doesTheWork(s *result.Strategy) bool {
 	leavesOut := func(t result.TradeOff) bool { return t.SkipsWork() && !t.IsCondition() }
-	endsTooEarly := s.SLO.Verdict == result.Inconclusive && len(s.SLO.Unfinished) > 0
-	return !slices.ContainsFunc(s.TradeOffs, leavesOut) && !endsTooEarly && !isLastResort(s.Caveats)
+	return !slices.ContainsFunc(s.TradeOffs, leavesOut) && !isLastResort(s.Caveats)
 }
 
 func isLastResort(c result.Caveats) bool { return c.Has(result.LastResort, result.BreaksPurpose) }

@@ -164,8 +164,12 @@ func TestOrderIsTotalAndIgnoresTheFile(t *testing.T) {
 
 func TestDecision(t *testing.T) {
 	for want, second := range map[result.Term][]change{
-		result.ByWork:      {uses(0.34), doesLess},
-		result.ByVerdict:   {uses(2)},
+		result.ByWork:    {uses(0.34), doesLess},
+		result.ByVerdict: {uses(2)},
+		result.ByDuration: {uses(0.1), func(s *result.Strategy) {
+			s.SLO.Verdict, s.SLO.Unfinished = result.Inconclusive, []result.Ref{{Kind: result.EventRef, Name: "e"}}
+		}},
+		result.ByCertainty: {uses(0.9), func(s *result.Strategy) { s.SLO.Verdict = result.Inconclusive }},
 		result.ByHeadroom:  {uses(0.34), hot},
 		result.ByDataRisk:  {uses(0.34), func(s *result.Strategy) { s.Cost.Buffered = 1000 }},
 		result.ByCost:      {uses(0.1), costs(4, 0)},
@@ -208,16 +212,17 @@ func TestOrderWithoutAMiss(t *testing.T) {
 	checkOrder(t, healthy("baseline", hot), healthy("more machines", costs(6, 0)), healthy("useless", hot))
 }
 
-// If the SLO allows the baseline's errors, ending them still counts for more than a caveat.
-func TestOrderByRelief(t *testing.T) {
+// Ending the errors that the SLO allows is worth neither money nor a risk to data.
+func TestOrderWithAllowedErrors(t *testing.T) {
 	fails := func(share float64) change {
 		return func(s *result.Strategy) {
 			s.Errors.Rate = share
 			s.Runs = []result.SeedMetrics{{Values: map[result.MetricKey]float64{{ID: metric.ErrorsRate}: share}}}
 		}
 	}
-	checkOrder(t, healthy("baseline", fails(0.16)), healthy("no errors", fails(0), caveat(result.DataRisk)),
-		healthy("fewer errors", fails(0.07)))
+	checkOrder(t, healthy("baseline", fails(0.16)), healthy("no errors", fails(0)),
+		healthy("fewer errors", fails(0.07)), healthy("more machines", fails(0), costs(9, 0)),
+		healthy("risky", fails(0), caveat(result.DataRisk)))
 }
 
 // A closed loop is judged by its throughput, of which more is better.
