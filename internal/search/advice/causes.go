@@ -142,7 +142,8 @@ func (a *advisor) without(parts []result.Ref) (isEnough bool, err error) {
 		}
 	}
 	if len(parts) > 1 { // Keep only the smallest group that is enough.
-		if !e.isSufficient() {
+		// Leaving out many of its victims also shrinks a problem, so nothing may be left of it.
+		if !e.isSufficient() || !e.outcome.SLO.IsMet() {
 			return false, nil
 		}
 		a.removals = slices.DeleteFunc(a.removals, func(old *removal) bool {
