@@ -31,8 +31,9 @@ func (p *problem) repeatedWrite(e edit) result.Caveat {
 	retries, _ := e.patch.Get("client.retries").(int)
 	attempts, limitsAttempts := e.patch.Get("client.max_attempts").(int)
 	timeout, _ := e.patch.Get("client.timeout").(time.Duration)
+	backoff, _ := e.patch.Get("client.retry_backoff").(time.Duration) // A later retry can reach the new primary.
 	allowsMore := retries > c.Retries || limitsAttempts && (attempts == 0 || attempts > c.MaxAttempts) ||
-		e.sets("client.retry_on") || e.sets("client.retry_reads_only")
+		backoff > c.RetryBackoff || e.sets("client.retry_on") || e.sets("client.retry_reads_only")
 	timesOutSooner := timeout > 0 && (c.Timeout == 0 || timeout < c.Timeout) &&
 		slices.Contains(c.RetryOn, wire.Timeout.String())
 	readsOnly := c.RetryReadsOnly != e.sets("client.retry_reads_only") // An edit only sets it to flip it.
