@@ -368,7 +368,7 @@ func (s *search) ranked() (listed []*Candidate) {
 			return part != c && part.isPartOf(c) && !s.achievesMore(c, part)
 		})
 		// Readers want to see that the obvious fix was tried, and why one that meets the SLO is not recommended.
-		if len(c.Proposals) == 1 || c.Result.IsRefuted() {
+		if len(c.Proposals) == 1 || c.retest != nil {
 			listed = append(listed, c)
 		} else if c.Result.Improves && !isNeedless && combinations[c.Result.SLO.Verdict] < maxCombinations {
 			listed = append(listed, c)
@@ -379,7 +379,7 @@ func (s *search) ranked() (listed []*Candidate) {
 }
 
 // leaders returns the candidates to recommend: the first and, if that has a catch or misses the SLO, the best one
-// that does not.
+// that does not. An option that asks for less work gets an alternative that does all of it, even one with a catch.
 func (s *search) leaders() []*Candidate {
 	all := s.ranked()
 	if len(all) == 0 || !all[0].Result.Improves {
@@ -392,6 +392,9 @@ func (s *search) leaders() []*Candidate {
 		}
 		return c.Result.Improves && c.Result.SLO.IsMet()
 	})
+	if i < 0 {
+		i = slices.IndexFunc(all, func(c *Candidate) bool { return c.isSolution() && c.Result.AsksForLess == nil })
+	}
 	if i <= 0 {
 		return all[:1]
 	}
