@@ -102,7 +102,7 @@ func (p *problem) isolateSlot() edit {
 		plus(p.withPrimaries(p.Cluster.Primaries+1)).
 		onlyIf(name != "" && l.ofHottest < 1 && l.ofHottest <= worthMoving*l.ofOwner).
 		providedIf(p.cause.CausedBy == rule.Burst, "every burst goes to the same slot").
-		describe("add a shard that serves only %s (slot %d)", name, l.hottest.Slot)
+		describe("add a shard, so that %s (slot %d) has one to itself", name, l.hottest.Slot)
 }
 
 // placesSlots reports whether e changes the rule or the list by which slots are assigned to primaries.

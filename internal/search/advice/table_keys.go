@@ -118,7 +118,7 @@ var keyMitigations = []mitigation{{
 	name:         "own-shard",
 	eases:        causes{rule.HotKey, rule.HotSlot},
 	when:         "one primary can serve the hottest slot, and at least 10% of its primary's load is from other slots",
-	change:       "add a shard that serves only the hot key or hash tag",
+	change:       "add a shard, so that the hot key or hash tag has one to itself",
 	tradeOff:     "the slot still cannot outgrow one primary; " + notMoved,
 	addsCapacity: true,
 	apply:        (*problem).isolateSlot,
@@ -184,7 +184,7 @@ var keyMitigations = []mitigation{{
 	when: "the busy workload reads whole values or ranges, some of its keys stand out, " +
 		"and it has no local cache",
 	change:   "cache values in each client process",
-	tradeOff: "a read can return a value that is as old as the TTL",
+	tradeOff: "a read can return a value that is as old as the TTL plus its jitter",
 	apply: func(p *problem) edit {
 		ttl := p.cacheTTL()
 		// With an even load, a cache would work only because scenarios have fewer keys than production.
