@@ -110,31 +110,26 @@ func (b *Baseline) Compare(x, y *result.Strategy) int {
 	return cmp.Or(order, cmp.Compare(x.Name, y.Name))
 }
 
-// Outranks reports whether x precedes y, and it is no tie.
+// Outranks reports whether x precedes y for a better reason than its margin or its name.
 func (b *Baseline) Outranks(x, y *result.Strategy) bool {
-	return b.Compare(x, y) < 0 && b.decidingTerm(x, y) != result.ByName
+	order, by := b.key(x).compare(b.key(y))
+	return order < 0 && by != result.ByMargin
 }
 
 // Decide says why the first of the sorted strategies precedes the second. It returns nil unless both improve on the
-// baseline.
+// baseline. A margin that the comparison of their metrics does not confirm is a tie.
 func (b *Baseline) Decide(sorted []*result.Strategy) *result.Decision {
 	if len(sorted) < 2 || !sorted[1].Improves {
 		return nil
 	}
-	return &result.Decision{RunnerUp: sorted[1].Name, Term: b.decidingTerm(sorted[0], sorted[1])}
-}
-
-// decidingTerm returns the term by which x precedes y. A margin that the comparison of their metrics does not confirm
-// is a tie.
-func (b *Baseline) decidingTerm(x, y *result.Strategy) result.Term {
-	switch _, by := b.key(x).compare(b.key(y)); {
-	case by == result.ByMargin && !b.isBetterInAny(x, y):
-		return result.ByName
-	case by == result.ByVerdict && y.SLO.Verdict == result.Inconclusive:
-		return result.ByCertainty
-	default:
-		return by
+	_, by := b.key(sorted[0]).compare(b.key(sorted[1]))
+	switch {
+	case by == result.ByMargin && !b.isBetterInAny(sorted[0], sorted[1]):
+		by = result.ByName
+	case by == result.ByVerdict && sorted[1].SLO.Verdict == result.Inconclusive:
+		by = result.ByCertainty
 	}
+	return &result.Decision{RunnerUp: sorted[1].Name, Term: by}
 }
 
 // IsSolution reports whether an assessed strategy leaves nothing to improve but its price and its margin.

@@ -367,8 +367,12 @@ func (s *search) ranked() (listed []*Candidate) {
 		isNeedless := slices.ContainsFunc(all, func(part *Candidate) bool {
 			return part != c && part.isPartOf(c) && !s.achievesMore(c, part)
 		})
-		// Readers want to see that the obvious fix was tried, and why one that meets the SLO is not recommended.
-		if len(c.Proposals) == 1 || c.retest != nil {
+		hasRefutedPart := slices.ContainsFunc(all, func(part *Candidate) bool {
+			return part.isPartOf(c) && part.Result.IsRefuted()
+		})
+		// Readers want to see that the obvious fix was tried, why one that meets the SLO is not recommended, and
+		// what it takes to repair that.
+		if len(c.Proposals) == 1 || hasRefutedPart && (c.Result.IsRefuted() || c.Result.SLO.IsMet()) {
 			listed = append(listed, c)
 		} else if c.Result.Improves && !isNeedless && combinations[c.Result.SLO.Verdict] < maxCombinations {
 			listed = append(listed, c)
