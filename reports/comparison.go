@@ -1,6 +1,7 @@
 package reports
 
 import (
+	"cmp"
 	"math"
 	"slices"
 
@@ -10,26 +11,32 @@ import (
 )
 
 // Charted returns the goals that the charts of r show, whether they are images or part of the HTML report. The first
-// one answers the scenario's question. They are the [Goals] and, if there is a workload, [P99] and [Throughput].
+// one answers the scenario's question. If there is a workload, they include [P99] and [Throughput].
 func Charted(r *result.Result) (all []Goal) {
 	if anyStrategy(r, func(s *result.Strategy) bool { return s.Seeds > 0 && !s.Idle }) {
 		all = []Goal{P99(r), Throughput(r)}
 	}
-	position := func(g Goal) int {
-		return slices.IndexFunc(all, func(other Goal) bool { return other.Quantity.Equal(g.Quantity) })
-	}
 	goals := Goals(r)
-	for _, g := range goals {
-		if position(g) < 0 {
-			all = append(all, g)
-		}
-	}
 	for _, g := range slices.Concat(Objectives(r), goals) {
-		if i := position(g); i >= 0 {
-			return slices.Concat(all[i:i+1], all[:i], all[i+1:])
+		isSame := func(other Goal) bool { return other.Quantity.Equal(g.Quantity) }
+		if slices.ContainsFunc(all, isSame) || slices.ContainsFunc(goals, isSame) {
+			return append([]Goal{g}, slices.DeleteFunc(all, isSame)...)
 		}
 	}
 	return all
+}
+
+// Shortlist returns the result of a with only the strategies that its charts and its HTML report compare: the
+// original, the recommendations and the first options.
+func Shortlist(a *result.Advice) *result.Result {
+	const firstOptions = 3
+	r := *a.Result
+	r.Partial = r.Partial || a.Partial
+	r.Strategies = slices.DeleteFunc(slices.Clone(r.Strategies), func(s result.Strategy) bool {
+		i := slices.IndexFunc(a.Mitigations, func(m result.Mitigation) bool { return m.Name == s.Name })
+		return i >= firstOptions && !a.Mitigations[i].Recommended
+	})
+	return &r
 }
 
 // FindObjective returns the most important of the [Objectives] whose quantity matches.
@@ -42,12 +49,21 @@ func FindObjective(r *result.Result, matches func(result.Quantity) bool) (_ Goal
 	return Goal{}, false
 }
 
-// Throughput returns the throughput that the SLO names, or else that of all workloads.
+// Throughput returns the throughput that the SLO names, or else that of all workloads. If a job would be part of that
+// sum, it returns the throughput of the workload of [P99] instead.
 func Throughput(r *result.Result) Goal {
 	if named, ok := FindObjective(r, func(q result.Quantity) bool { return q.Metric == metric.Throughput }); ok {
 		return named
 	}
 	g := Goal{Quantity: result.QuantityOf(metric.Throughput), Name: metric.Throughput.Info().Label, Unit: text.Rate}
+	hasJob := anyStrategy(r, func(s *result.Strategy) bool { return len(jobsOf(s)) > 0 })
+	if selector := P99(r).Quantity.Selector; hasJob && selector["workload"] != "" {
+		g.Quantity.Selector = selector
+		g.Name += " of " + selector["workload"]
+		return g.Measure(r, func(s *result.Strategy) result.Mean {
+			return result.One(cmp.Or(s.Workload(selector["workload"]), new(result.Workload)).Throughput)
+		})
+	}
 	if allHavePeak(r) {
 		g.Name += AtPeak
 		return g.Measure(r, func(s *result.Strategy) result.Mean { return s.Peak.Throughput })

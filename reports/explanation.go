@@ -1,8 +1,9 @@
 package reports
 
 import (
-	"maps"
+	"cmp"
 	"slices"
+	"strings"
 
 	"hotslot/internal/text"
 	"hotslot/reports/doc"
@@ -18,33 +19,79 @@ func Winner(r *result.Result) *result.Strategy {
 	return nil
 }
 
-// Explanation returns the lines that let a chart stand alone: the title, the baseline's problem, and the action
-// and the price of the [Winner]. Each may be missing.
+// Explanation returns the lines that let a chart stand alone: the baseline's problem, and the action and the price of
+// the [Winner]. Each may be missing.
 func Explanation(r *result.Result) (lines []doc.Line) {
 	base := &r.Strategies[r.Baseline]
 	if base.SLO.IsMet() {
 		return nil
 	}
-	if r.Scenario.Title != "" {
-		lines = append(lines, line("Scenario", r.Scenario.Title))
-	}
 	if base.Problem() != nil && !causeDependsOnGuess(&r.Scenario.Evidence, base) {
 		lines = append(lines, line("Problem", describeCause(base)))
 	}
 	s := Winner(r)
-	if s == nil || len(s.Changes) == 0 {
+	if s == nil {
 		return lines
 	}
+	fix := s.Name
+	if action, isInWords := describeAction(s, base); isInWords { // Settings would mean nothing to an audience.
+		fix += ": " + action
+	}
+	return append(lines, line("Fix", fix+"."+describePrice(s, base)))
+}
+
+// describeAction says what s does differently from base. If the strategy has no description, it may have to quote
+// settings.
+func describeAction(s, base *result.Strategy) (action string, isInWords bool) {
 	if s.Description != "" {
-		return append(lines, line("Fix", s.Name+": "+s.Description+"."+describePrice(s, base)))
+		return s.Description, true
 	}
-	var settings []string
-	for _, path := range slices.Sorted(maps.Keys(s.Changes)) {
-		setting := path + " = " + formatSetting(s.Changes[path])
-		if old := valueIn(base, s, path); old != nil && formatSetting(old) != formatSetting(s.Changes[path]) {
-			setting += " (was " + formatSetting(old) + ")"
+	phrases, settings := describeChanges(s, base)
+	return strings.Join(append(phrases, settings...), "; "), phrases != nil && settings == nil
+}
+
+// DescribeLoad returns a sentence with the load that the strategies of r ran at, or "" if they have no workload.
+func DescribeLoad(r *result.Result) string {
+	var loads []float64
+	var jobs []string
+	for _, s := range r.Ordered() {
+		if s.Seeds == 0 || s.Idle {
+			continue
 		}
-		settings = append(settings, setting)
+		load := s.Offered
+		for _, w := range jobsOf(s) {
+			load -= w.Offered
+			if !slices.Contains(jobs, w.Name) {
+				jobs = append(jobs, w.Name)
+			}
+		}
+		loads = append(loads, load)
 	}
-	return append(lines, line("Fix", s.Name+" sets "+text.List(settings)+"."+describePrice(s, base)))
+	if loads == nil {
+		return ""
+	}
+	var parts []string
+	// Arrivals are random, so measurements of the same load differ slightly.
+	switch low, high := slices.Min(loads), slices.Max(loads); {
+	case low < 0.95*high && high >= 1:
+		parts = []string{text.Compact.Short(max(0, low)) + " to " + text.Rate.Short(high)}
+	case high >= 1:
+		parts = []string{text.Rate.Short(loads[0])}
+	}
+	if parts != nil && hasPeak(r) {
+		parts[0] += " on average"
+	}
+	if anyStrategy(r, (*result.Strategy).IsClosedLoop) {
+		parts = append(parts, "a closed loop")
+	}
+	if jobs != nil {
+		parts = append(parts, "bursts of "+text.List(jobs))
+	}
+	load := cmp.Or(text.List(parts), "none")
+	for _, setting := range r.Scenario.Settings {
+		if setting.Path == result.LoadFlag {
+			load += " (" + strings.TrimSuffix(setting.Value, ".0") + "x the scenario's)"
+		}
+	}
+	return "Load: " + load + "."
 }

@@ -25,6 +25,8 @@ type Reading struct {
 	AtLeast bool    // the run ended first, so Value is only a lower bound
 	Rising  bool    // the strategy is overloaded, so Value would be higher in a longer run
 	Limit   float64 // the SLO on the metric, or 0 for none
+
+	Window result.Window // the part of the run that an objective covers
 }
 
 // Goals returns the metrics that answer the scenario's question, most important first. They are
@@ -124,6 +126,7 @@ func objective(r *result.Result, stated result.Threshold) Goal {
 			AtLeast: t.AtLeast,
 			Rising:  objectiveRises(s, t),
 			Limit:   strictestLimit(s, t.Quantity),
+			Window:  t.Quantity.Window,
 		}
 		if waited := recovery.Readings[s.Name]; waited.AtLeast && q.Equal(recovery.Quantity) {
 			v.Value, v.AtLeast = waited.Value, true

@@ -39,7 +39,7 @@ var (
 			return &c.SavedScenario
 		}, (*result.Capacity).IsPartial, false}
 	adviceAnswer = answerKind[result.Advice]{"advice.json", "report", reports.Advice, page.Advice, plots.ForAdvice,
-		plots.AdviceNames, nil, (*result.Advice).IsPartial, false}
+		plots.ResultNames, nil, (*result.Advice).IsPartial, false}
 	changesAnswer = answerKind[result.Changes]{"comparison.json", "report", always(reports.Changes), nil,
 		plots.ForChanges, plots.ChangesNames, nil, (*result.Changes).IsPartial, false}
 	branchAnswer = answerKind[result.Branch]{"summary.json", "summary", always(reports.Branch), nil,

@@ -36,9 +36,9 @@ func TestOutWritesCharts(t *testing.T) {
 	wantStatus(t, exitPassed, "capacity a.toml --shard 1/1 --out capacity-parts")
 	image := regexp.MustCompile(`(?m)^!\[(.+)\]\((.+)\.png\)$`)
 	for _, test := range []struct{ line, jsonFile, chart, finding string }{
-		{"run a.toml", "result.json", "throughput", "Successful operations"},
+		{"run a.toml", "result.json", "throughput", "Load: 12"},
 		{"report saved", "result.json", "cpu", "main-thread CPU"},
-		{"merge parts", "result.json", "p99", "P99 latency by strategy"},
+		{"merge parts", "result.json", "p99", "The scale is logarithmic"},
 		{"capacity a.toml", "capacity.json", "p99-vs-load", "P99 latency by offered load"},
 		{"merge capacity-parts", "capacity.json", "max-throughput", "baseline has a capacity of"},
 		{"advise a.toml", "advice.json", "p99", "ends the overload"},

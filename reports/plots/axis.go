@@ -117,6 +117,15 @@ type panel struct {
 	x, y axis
 }
 
+// newPanel adds a panel with its axes below the content so far. It extends from the left margin to right.
+func newPanel(f *figure, right, height float64, x, y axis, xTitle string) panel {
+	p := panel{box{marginLeft + 52, f.height + 14, right, f.height + 14 + height}, x, y}
+	p.drawAxes(f, tickStyle)
+	f.text(tickStyle.fit(xTitle, p.right-p.left), tickStyle, point{(p.left + p.right) / 2, p.bottom + 26}, alignCenter)
+	f.height = p.bottom + 34
+	return p
+}
+
 func (p panel) at(x, y float64) point {
 	return point{p.x.position(x, p.left, p.right), p.y.position(y, p.bottom, p.top)}
 }

@@ -54,7 +54,7 @@ func benchChart(
 		if len(pair[1].points) == 0 {
 			pair = pair[:1]
 		}
-		drawShared(c.figure, pair, x, y, "offered load (ops/s)")
+		drawCurves(c.figure, pair, x, y, "offered load (ops/s)")
 	}
 	return c.finish(b.Scenario.File + " · measured on " + b.Server)
 }

@@ -122,7 +122,8 @@ func (s search) maxThroughputChart() *Chart {
 	} else if s.Partial {
 		title = "The search was interrupted before it found a capacity"
 	}
-	c := newChart("max-throughput", title, "Maximum throughput that meets the SLO."+s.limitsNote())
+	c := newChart("max-throughput", title,
+		subtitle(&s.Scenario, "Maximum throughput that meets the SLO."+s.limitsNote()))
 	bars := newBarChart(rows, text.Rate)
 	bars.referenceName = "scenario's load"
 	bars.draw(c.figure)
@@ -207,11 +208,10 @@ func (s search) curves() []curve {
 			thresholdText: text.Micros.Short(c.P99Limit)}
 		switch {
 		case c.RequiredValue > 0:
-			out.note, out.answer = fmt.Sprintf("needs %d", c.RequiredValue), float64(c.RequiredValue)
+			out.note = fmt.Sprintf("needs %d", c.RequiredValue)
 		case !c.NoLoadPasses():
-			out.note, out.answer = "max "+maxThroughput(c), float64(c.Rate[0])
+			out.note = "max " + maxThroughput(c)
 		}
-		out.markerX = out.answer
 		for _, p := range c.Curve {
 			if t := p.WorkloadP99; s.curveLabel() != overallP99 {
 				p.P99, out.thresholdY = t.Value, float64(t.Limit)
@@ -224,10 +224,6 @@ func (s search) curves() []curve {
 			if s.Vary != "" {
 				next.x = float64(p.Value)
 			}
-			// The axis is the offered load, which near saturation exceeds the throughput.
-			if s.Vary == "" && out.answer > 0 && p.Factor <= float64(c.Factor[0]) {
-				out.markerX = max(out.markerX, next.x)
-			}
 			out.points = append(out.points, next)
 		}
 		if len(out.points) > 0 {
@@ -237,48 +233,40 @@ func (s search) curves() []curve {
 	return curves
 }
 
-// colorNote explains the colors of the points, and those that the lines would not lead a reader to expect.
-func (s search) colorNote(curves []curve) string {
-	var undecided, otherLimit, margin string
+// colorNote explains the colors of the points, and those that the limit would not lead a reader to expect.
+func colorNote(curves []curve) string {
+	var undecided, otherLimit string
 	for _, c := range curves {
 		for _, p := range c.points {
-			isBeyond := s.Vary == "" && p.x > c.markerX || s.Vary != "" && p.x < c.markerX
 			switch {
 			case p.verdict == result.Inconclusive:
 				undecided = " Gray ones are inconclusive."
 			case p.verdict == result.Fail && p.y.Mean < c.thresholdY:
 				otherLimit = " (below the dashed limit, for another reason)"
-			case p.verdict == result.Pass && isBeyond && c.markerX > 0:
-				margin = " It leaves a margin."
 			}
 		}
 	}
-	return margin + " Blue points meet the SLO, and red ones miss it" + otherLimit + "." + undecided
+	return " Blue points meet the SLO, and red ones miss it" + otherLimit + "." + undecided
 }
 
 func (s search) curvesChart(curves []curve) *Chart {
 	xs, ys := curveValues(curves)
-	var answers []float64
-	for _, c := range curves {
-		answers = append(answers, c.answer)
+	name, title, load := "p99-vs-load", s.curveLabel()+" by offered load", ""
+	x, xTitle := linearAxis(xs, 6, text.Compact.Short), "Offered load (ops/s)"
+	var capacities []float64
+	for _, c := range s.Strategies {
+		capacities = append(capacities, float64(c.Rate[0]))
 	}
-	name := "p99-vs-load"
-	xTitle := "Offered load (ops/s)"
-	x := linearAxis(xs, 4, text.Compact.Short)
-	about := s.curveLabel() + " on a log scale. The vertical line marks the maximum throughput."
-	title := s.curveLabel() + " by offered load"
-	if s.Vary != "" {
-		name, xTitle, x = "p99-vs-setting", s.Vary, wholeNumberAxis(xs)
-		about = fmt.Sprintf("%s on a log scale at %s the scenario's load. The vertical line marks the "+
-			"smallest sufficient value.", s.curveLabel(), text.Factor(s.Load))
-		title = s.curveLabel() + " by " + s.Vary
+	lowest, _ := extent(capacities)
+	switch _, last := extent(xs); {
+	case s.Vary != "":
+		name, title, load = "p99-vs-setting", s.curveLabel()+" by "+s.Vary, "At "+text.Factor(s.Load)+" the load."
+		x, xTitle = wholeNumberAxis(xs), s.Vary
+	case last > 4*lowest: // a linear axis would squeeze the lower curves against the left edge
+		x, xTitle = logAxis(xs, 8, text.Compact.Short), "Offered load (ops/s, log scale)"
 	}
-	lowest, _ := extent(answers)
-	_, last := extent(xs)
-	if s.Vary == "" && last > 4*lowest { // a linear axis would squeeze the lower curves against the left edge
-		x, xTitle = logAxis(xs, 5, text.Compact.Short), "Offered load (ops/s, log scale)"
-	}
-	c := newChart(name, title, about+s.colorNote(curves)+grayNote(curves))
+	c := newChart(name, title, subtitle(&s.Scenario, load))
+	c.notes = colorNote(curves)
 	drawCurves(c.figure, curves, x, latencyAxis(ys, 6), xTitle)
 	return c.finish(s.source)
 }

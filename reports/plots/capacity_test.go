@@ -47,27 +47,20 @@ func TestMaxThroughput(t *testing.T) {
 }
 
 func TestP99VersusLoad(t *testing.T) {
-	c := findChart(t, ForCapacity(newCapacity()), "p99-vs-load")
+	search := newCapacity()
+	search.Strategies[0].Rate[0] = 50.5e3 // for a linear axis
+	c := findChart(t, ForCapacity(search), "p99-vs-load")
 	checkTitle(t, c, "P99 latency by offered load")
-	lines := findShapes(c, limitPen)
-	if len(lines) != 1 || lines[0].right > findLabel(t, c, "b").bounds.left {
-		t.Errorf("got threshold lines at %v, want one in the panel of a", lines)
-	}
+	// The strategies share one panel, in which a reaches 50.5k ops/s and b 202k.
+	lines := findShapes(c, pen{gray, 1.5, false})
+	at := func(tick string) float64 { return findLabel(t, c, tick).bounds.center().x }
+	checkNear(t, "last load of a", lines[0].right, at("50k")+(at("100k")-at("50k"))/100)
+	checkNear(t, "last load of b", lines[2].right, at("200k")+(at("100k")-at("50k"))/25)
+	findLabel(t, c, "max 200k ops/s")
+	checkLabelCount(t, c, "limit 5 ms", 1)
 	if hollow := findShapes(c, pen{color: white}); len(hollow) != 2 {
 		t.Errorf("got %d hollow points, want one beyond each capacity", len(hollow))
 	}
-}
-
-func TestPassingPointsAreNotBeyondTheLine(t *testing.T) {
-	found := newCapacity()
-	found.Strategies = found.Strategies[:1]
-	found.Strategies[0].Rate[0] = 49e3 // slightly less than the offered load
-	c := findChart(t, ForCapacity(found), "p99-vs-load")
-	checkTitle(t, c, "P99 latency by offered load")
-	exact := newCapacity()
-	exact.Strategies = exact.Strategies[:1]
-	line := func(c *Chart) float64 { return findShapes(c, pen{gray, 1, true})[0].left }
-	checkNear(t, "vertical line", line(c), line(findChart(t, ForCapacity(exact), "p99-vs-load")))
 }
 
 func TestRequiredValue(t *testing.T) {
@@ -95,7 +88,7 @@ func TestDistantCapacitiesShareLogAxis(t *testing.T) {
 		large.Curve[i].Offered, large.Curve[i].Rate = 20*large.Curve[i].Offered, 20*large.Curve[i].Rate
 	}
 	c := findChart(t, ForCapacity(search), "p99-vs-load")
-	if small := findShapes(c, pen{gray, 2, false})[0]; small.right-small.left < 20 {
+	if small := findShapes(c, pen{gray, 1.5, false})[0]; small.right-small.left < 20 {
 		t.Errorf("the curve of the smaller capacity is %.0f points wide, want at least 20", small.right-small.left)
 	}
 }
@@ -109,8 +102,8 @@ func TestCurveFollowsWorkloadLimit(t *testing.T) {
 		s.Curve = append(s.Curve, result.LoadPoint{Factor: load, Offered: 1e5 * load, P99: 200, WorkloadP99: limit})
 	}
 	c := findChart(t, ForCapacity(&result.Capacity{Strategies: []result.StrategyCapacity{s}}), "p99-vs-load")
-	if !strings.HasPrefix(c.About, "P99 latency of bids") {
-		t.Errorf("the chart shows %q", c.About)
+	if !strings.HasPrefix(c.Title, "P99 latency of bids") {
+		t.Errorf("the chart shows %q", c.Title)
 	}
 	findLabel(t, c, "Offered load (ops/s, log scale)")
 	if !slices.ContainsFunc(c.figure.labels, func(l label) bool { return strings.HasSuffix(l.text, " 3 ms") }) {
@@ -138,7 +131,7 @@ func TestPointsHaveTheColorOfTheirVerdict(t *testing.T) {
 		t.Errorf("%q contradicts %q", about, c.About)
 	}
 	s.Curve[2].Verdict = result.Fail
-	if c = findChart(t, ForCapacity(search), "p99-vs-load"); !strings.Contains(c.About, "for another reason") {
-		t.Errorf("%q does not explain the red point below the limit", c.About)
+	if c = findChart(t, ForCapacity(search), "p99-vs-load"); !strings.Contains(c.notes, "for another reason") {
+		t.Errorf("%q does not explain the red point below the limit", c.notes)
 	}
 }

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"net/url"
 	"slices"
+	"strings"
 
 	"hotslot/internal/text"
 	"hotslot/result"
@@ -51,6 +52,10 @@ func changeChart(c *result.Changes, m result.MetricChange) *Chart {
 	}
 
 	about := "The pale bar is before the change and the solid bar is after it."
+	if load := c.Strategies[0].Offered; isPositive(load[0]) {
+		rates := slices.Compact([]string{text.Rate.Short(load[0]), text.Rate.Short(load[1])})
+		about = "Load: " + strings.Join(rates, ", then ") + ". " + about
+	}
 	format := func(v float64) string { return text.MetricMean(&m, result.One(v)) }
 	plot := &rowChart{rows: rows, axis: linearAxis(values, 3, format)}
 	plot.mark = func(f *figure, i int, area box) {

@@ -11,9 +11,8 @@ import (
 	"hotslot/result"
 )
 
-// Utilizations at which a node is worth plotting, may stand out from its peers, and is nearly saturated.
+// Utilizations at which a node is worth plotting, and is nearly saturated.
 const (
-	visibleCPU   = 0.05
 	busyCPU      = 0.5
 	saturatedCPU = result.HighUtilization
 )
@@ -51,7 +50,7 @@ func newNodeSet(nodes []result.Node) nodeSet {
 func isHot(n result.Node) bool { return n.Utilization >= saturatedCPU }
 
 // cpuChart draws a row of columns for each strategy, one column per node. It
-// returns nil if every node is nearly idle.
+// returns nil if no node is busy, or if averages would hide what happens over time.
 func (r *run) cpuChart() *Chart {
 	rows, sets := make([]row, len(r.strategies)), make([]nodeSet, len(r.strategies))
 	maxNodes, peak := 0, 0.0
@@ -71,17 +70,17 @@ func (r *run) cpuChart() *Chart {
 			rows[i].note = "busiest thread" // a data grid's "primaries" are the threads of its members
 		}
 	}
-	if !(peak >= visibleCPU) {
+	if !(peak >= busyCPU) || r.changesOverTime() {
 		return nil
 	}
-	c := newChart("cpu", r.cpuTitle(rows, sets[0], peak),
-		"Each column is one node's average main-thread CPU, from 0 to 100%. "+
+	c := r.newChart("cpu", r.cpuTitle(rows, sets[0], peak),
+		" Each column is one node's average main-thread CPU, from 0 to 100%. "+
 			"Blue strategies meet the SLO, and red ones miss it. Replicas below 90% are paler.")
 	f := c.figure
 	f.text("busiest node", tickStyle, point{marginRight, f.height}, alignRight)
 	f.height += 8
 	count := float64(len(rows))
-	areas := drawRowText(f, rows, max(30, min(600/count, max(58, 150/count))), usualNameWidth)
+	areas := drawRowText(f, rows, max(30, min(600/count, max(58, 150/count))))
 	for i, area := range areas {
 		f.line(gridPen, point{marginLeft, area.top}, point{marginRight, area.top})
 		drawNodes(f, sets[i], r.strategies[i], area, min(40, (area.right-area.left)/float64(maxNodes)))
@@ -95,9 +94,6 @@ func (r *run) cpuTitle(rows []row, first nodeSet, peak float64) string {
 		return fmt.Sprintf("%s runs at %s CPU while its peers average %s",
 			text.Capitalize(rows[0].note), text.Percent(peak),
 			text.Percent(first.peerUtilization))
-	}
-	if r.changesOverTime() { // A change in the average would hide what happens at the peak.
-		return "Average CPU of each node"
 	}
 	g := reports.Goal{Name: "the busiest node's CPU", Unit: text.Share}
 	return r.title(g.Measure(r.Result, func(s *result.Strategy) result.Mean {

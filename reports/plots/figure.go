@@ -3,6 +3,7 @@ package plots
 import (
 	"image/color"
 	"math"
+	"regexp"
 	"slices"
 	"sort"
 	"strings"
@@ -114,6 +115,21 @@ func (s textStyle) wrap(text string, width float64, maxLines int) []string {
 	return lines
 }
 
+var nameParts = regexp.MustCompile(`[^- ]*[- ]?`)
+
+// wrapName is like wrap for the name of a strategy, which it can also break after a hyphen.
+func (s textStyle) wrapName(name string, width float64) (lines []string) {
+	const maxLines = 3
+	for _, part := range nameParts.FindAllString(printable(name), -1) {
+		if last := len(lines) - 1; last >= 0 && (len(lines) == maxLines || s.width(lines[last]+part) <= width) {
+			lines[last] += part
+		} else {
+			lines = append(lines, part)
+		}
+	}
+	return lines
+}
+
 // printable replaces control characters, and anything else that is invalid in
 // XML or changes the direction of text, with spaces.
 func printable(s string) string {
@@ -205,9 +221,10 @@ func (c *Chart) explain(lines []doc.Line) {
 	}
 }
 
-// finish ends a chart with a line that says where its data comes from.
+// finish ends a chart with its notes, and a line that says where its data comes from.
 func (c *Chart) finish(source string) *Chart {
 	c.figure.height += 10
+	c.figure.paragraph(c.notes, smallStyle, 3)
 	c.figure.paragraph(source, smallStyle, 2)
 	c.figure.height = math.Ceil(c.figure.height + 12)
 	return c
@@ -292,9 +309,26 @@ func (f *figure) dot(c color.RGBA, at point, radius float64) {
 	f.shapes = append(f.shapes, shape{path, pen{color: c}})
 }
 
-func (f *figure) ring(c color.RGBA, at point, radius float64) {
-	f.dot(c, at, radius)
-	f.dot(white, at, radius-1.25)
+// markerShapes holds the corners of each marker, in units of its radius. The first one is a circle.
+var markerShapes = [][]point{
+	nil,
+	{{-0.9, -0.9}, {0.9, -0.9}, {0.9, 0.9}, {-0.9, 0.9}},
+	{{0, -1.4}, {1.25, 0.8}, {-1.25, 0.8}},
+	{{0, -1.3}, {1.3, 0}, {0, 1.3}, {-1.3, 0}},
+	{{0, 1.4}, {1.25, -0.8}, {-1.25, -0.8}},
+	{{1.4, 0}, {-0.8, 1.25}, {-0.8, -1.25}},
+}
+
+// marker adds the point of the i'th curve in a panel.
+func (f *figure) marker(i int, c color.RGBA, at point, radius float64) {
+	var corners []point
+	for _, p := range markerShapes[i%len(markerShapes)] {
+		corners = append(corners, point{at.x + radius*p.x, at.y + radius*p.y})
+	}
+	if corners == nil {
+		f.dot(c, at, radius)
+	}
+	f.line(pen{color: c}, corners...)
 }
 
 // errorBar adds a line with a cap at both ends. The line is horizontal or vertical.

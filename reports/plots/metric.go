@@ -38,6 +38,9 @@ func (r *run) title(g reports.Goal) string {
 	if was.Rising {
 		return fmt.Sprintf("%s ends the overload, and %s is %s", r.winner, g.Name, now.Text)
 	}
+	if was.Limit == 0 && withinFraction(now.Value.Mean, was.Value.Mean, 0.1) { // too little to be the message
+		return g.Title()
+	}
 	verb, before := "lowers", was.Text
 	if now.Value.Mean > was.Value.Mean {
 		verb = "raises"
@@ -65,25 +68,23 @@ func (r *run) goalChart(name string, g reports.Goal) *Chart {
 		})
 	}
 	if g.Quantity.IsLatency() && g.IsZero() { // An axis would be empty.
-		c := newChart(name, g.Title(), "Too few operations succeed to measure it.")
-		drawRowText(c.figure, rows, 22, usualNameWidth)
+		c := r.newChart(name, g.Title(), " Too few operations succeed to measure it.")
+		drawRowText(c.figure, rows, 22)
 		return c
 	}
-	plot, about := newBarChart(rows, g.Unit), g.Title()+" by strategy"
+	plot, notes := newBarChart(rows, g.Unit), r.intervalNote()
 	if comparison.Log {
-		plot, about = newDotChart(rows), about+", on a log scale"
+		plot, notes = newDotChart(rows), " The scale is logarithmic."+notes
 	}
 	plot.referenceName = comparison.Reference
-	if g.Quantity.Equal(result.QuantityOf(metric.Throughput)) {
-		about = "Successful operations per second"
-	}
-	c := newChart(name, r.title(g), about+"."+r.intervalNote())
+	c := r.newChart(name, r.title(g), notes)
 	plot.draw(c.figure)
 	return c
 }
 
-// backlogChart plots the number of waiting jobs over time. It returns nil if no jobs ever wait.
+// backlogChart plots the number of waiting jobs over time. It returns nil if jobs never pile up.
 func (r *run) backlogChart() *Chart {
+	const minBacklog = 100
 	var curves []curve
 	final := map[string]float64{}
 	for _, s := range r.strategies {
@@ -105,7 +106,7 @@ func (r *run) backlogChart() *Chart {
 		}
 	}
 	xs, ys := curveValues(curves)
-	if _, highest := extent(ys); highest < 1 {
+	if _, highest := extent(ys); highest < minBacklog {
 		return nil
 	}
 	g := reports.Goal{
@@ -117,9 +118,7 @@ func (r *run) backlogChart() *Chart {
 			return result.One(final[s.Name])
 		},
 	)
-	c := newChart("backlog", r.title(g),
-		"Jobs that wait for a consumer, in all queues. A line that keeps rising means that the consumers "+
-			"do not keep up.")
+	c := r.newChart("backlog", r.title(g), " The lines count the jobs that wait for a consumer, in all queues.")
 	drawCurves(c.figure, curves, linearAxis(xs, 6, text.Seconds), wholeNumberAxis(ys),
 		"Time since the start of the run")
 	return c.finish(r.source)

@@ -31,13 +31,14 @@ import (
 type Chart struct {
 	Name  string // file name without an extension, such as "throughput"
 	Title string // the finding, as one sentence without a period, or the name of the quantity
-	About string // what the chart plots, in full sentences
+	About string // the subtitle, in full sentences
 
 	figure *figure
+	notes  string // how to read the marks, in sentences that each follow a space
 }
 
 // Alt returns a description for readers who cannot see the chart.
-func (c *Chart) Alt() string { return c.Title + ". " + c.About }
+func (c *Chart) Alt() string { return c.Title + ". " + c.About + c.notes }
 
 // Image returns the chart for a document that refers to its file with the given extension,
 // ".png" or ".svg".
@@ -48,9 +49,8 @@ func (c *Chart) Image(ext string) *doc.Image {
 // The names that the charts for each kind of report can have. They let callers
 // check an output directory for conflicts before they simulate anything.
 var (
-	ResultNames = []string{"throughput", "p99", "goal-1", "goal-2", "goal-3", "backlog", "cpu",
+	ResultNames = []string{"throughput", "p99", "goal", "backlog", "cpu",
 		"sweep-goal", "sweep-throughput", "sweep-p99"}
-	AdviceNames   = append([]string{"causes"}, ResultNames...)
 	CapacityNames = []string{"max-throughput", "p99-vs-load", "required", "p99-vs-setting"}
 	ReviewNames   = []string{"options", "p99-vs-load", "failure"}
 	BenchNames    = []string{"throughput-vs-load", "p99-vs-load"}

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"fmt"
 	"image/color"
-	"math"
 	"slices"
 
 	"hotslot/internal/text"
@@ -29,6 +28,14 @@ type review struct {
 	*result.Review
 	peak   float64 // offered load at the peak, or 0 for a closed loop
 	source string
+}
+
+// load returns a sentence with the peak load, followed by a space, or "" for a closed loop.
+func (v review) load() string {
+	if v.peak == 0 {
+		return ""
+	}
+	return "Peak load: " + text.Rate.Short(v.peak) + ". "
 }
 
 // optionsChart plots the cost of each option, next to its verdict and the use of its scarcest resource.
@@ -70,7 +77,7 @@ func (v review) optionsChart() *Chart {
 	}
 	slices.SortStableFunc(rows, func(a, b row) int { return cmp.Compare(a.value.Mean, b.value.Mean) })
 	chart := newChart("options", title+" at the peak load, and the scarcest resource",
-		"Blue options have passed their tests, red ones have missed, and gray ones have not lost a node yet.")
+		v.load()+"Blue options have passed their tests, red ones have missed, and gray ones have not lost a node yet.")
 	bars := newBarChart(rows, text.Count)
 	bars.axis = linearAxis(plottedValues(rows), 4, format)
 	bars.draw(chart.figure)
@@ -92,64 +99,17 @@ func (v review) scarcest(o *result.Option) result.NodeResource {
 	)
 }
 
-// newPanel adds a full-width panel with its axes below the content so far.
-func newPanel(f *figure, height float64, x, y axis, xTitle string) panel {
-	p := panel{box{marginLeft + 52, f.height + 14, marginRight, f.height + 14 + height}, x, y}
-	p.drawAxes(f, tickStyle)
-	f.text(xTitle, tickStyle, point{(p.left + p.right) / 2, p.bottom + 26}, alignCenter)
-	f.height = p.bottom + 30
-	return p
-}
-
-// labelPoint labels a point at the nearest free position, with a leader line if that is
-// not right next to it. It reports whether it found a position.
-func labelPoint(f *figure, name string, style textStyle, at point) bool {
-	if name == "" {
-		return false
-	}
-	for _, dy := range []float64{0, -14, 14, -28, 28, -42, 42} {
-		for _, side := range []struct {
-			dx    float64
-			align alignment
-		}{{1, alignLeft}, {-1, alignRight}} {
-			anchor := point{at.x + side.dx*(10+max(dy, -dy)/2), at.y + dy}
-			end := anchor.x + side.dx*style.width(name)
-			if end > marginRight || end < marginLeft+52 || !f.tryText(name, style, anchor, side.align) {
-				continue
-			}
-			if dy != 0 {
-				f.line(pen{color: gray, width: 0.5}, at, point{anchor.x - 2*side.dx, anchor.y})
-			}
-			return true
-		}
-	}
-	return false
-}
-
 // drawPeak marks the peak load on a horizontal axis of ops/s.
 func (v review) drawPeak(f *figure, p panel) {
 	if v.peak > 0 {
 		x := p.at(v.peak, 0).x
 		f.line(pen{ink, 1, true}, point{x, p.top - 2}, point{x, p.bottom})
-		f.obstacles = append(f.obstacles, box{x, p.top, x + 1, p.bottom})
 		f.text("peak load "+text.Rate.Short(v.peak), tickStyle.withColor(ink), point{x, p.top - 9}, alignCenter)
 	}
 }
 
-// drawLimit draws a labeled horizontal line.
-func drawLimit(f *figure, p panel, value float64, name string) {
-	y := p.at(0, value).y
-	f.line(limitPen, point{p.left, y}, point{p.right, y})
-	for x := p.left + 4; x < p.right; x += 40 {
-		if f.tryText(name, tickStyle.withColor(ink), point{x, y - 8}, alignLeft) {
-			return
-		}
-	}
-}
-
-// latencyCurve returns the P99 of an option by offered load, or nothing if that was not measured. If
-// the SLO limits only
-// the P99 of a workload, it returns that, along with the limit.
+// latencyCurve returns the P99 of an option by offered load, or nothing if that was not measured. If the SLO limits
+// only the P99 of a workload, it returns that, along with the limit.
 func (v review) latencyCurve(o *result.Option, name string, c color.RGBA) (curves []curve, limit *result.Threshold) {
 	if o.Capacity == nil || o.Capacity.Certainty == result.ShortRuns && o.EstimatedMaxLoad == 0 {
 		return nil, nil
@@ -173,33 +133,6 @@ func (v review) latencyCurve(o *result.Option, name string, c color.RGBA) (curve
 	return []curve{out}, limit
 }
 
-// drawLoadCurves draws curves in one panel, each labeled as near to its end as there is room.
-func (v review) drawLoadCurves(f *figure, curves []curve, y axis) panel {
-	xs, _ := curveValues(curves)
-	p := newPanel(f, 190, linearAxis([]float64{1.1 * max(slices.Max(xs), v.peak)}, 6, text.Compact.Short), y,
-		"Offered load (ops/s)")
-	v.drawPeak(f, p)
-	for _, c := range curves {
-		c.draw(f, p)
-		points := c.positions(p)
-		for i := range len(points) - 1 { // Keep the labels off the lines.
-			from, to := points[i], points[i+1]
-			for n, step := math.Ceil(math.Hypot(to.x-from.x, to.y-from.y)/4), 0.0; step <= n && n > 0; step++ {
-				at := point{from.x + (to.x-from.x)*step/n, from.y + (to.y-from.y)*step/n}
-				f.obstacles = append(f.obstacles, box{at.x - 2, at.y - 2, at.x + 2, at.y + 2})
-			}
-		}
-	}
-	for _, c := range curves {
-		for _, at := range slices.Backward(c.positions(p)) {
-			if labelPoint(f, c.name, noteStyle.withBold(true).withColor(c.color), at) {
-				break
-			}
-		}
-	}
-	return p
-}
-
 func (v review) latencyChart() *Chart {
 	today := "Today"
 	if v.Target.DataGrowth != 1 {
@@ -219,11 +152,10 @@ func (v review) latencyChart() *Chart {
 	}
 	chart := newChart("p99-vs-load", label+" against load",
 		"Log scale. Hollow points miss some part of the SLO. Once a node is saturated, latency keeps growing.")
-	_, ys := curveValues(curves)
-	p := v.drawLoadCurves(chart.figure, curves, latencyAxis(append(ys, limit), 6))
-	if limit > 0 {
-		drawLimit(chart.figure, p, limit, "SLO "+text.Micros.Short(limit))
-	}
+	curves[0].thresholdY, curves[0].thresholdText = limit, text.Micros.Short(limit)
+	xs, ys := curveValues(curves)
+	x := linearAxis(append(xs, v.peak), 6, text.Compact.Short)
+	v.drawPeak(chart.figure, drawCurves(chart.figure, curves, x, latencyAxis(ys, 6), "Offered load (ops/s)"))
 	return chart.finish(v.source)
 }
 
@@ -241,10 +173,10 @@ func (v review) failureChart() *Chart {
 		top = 1.5 * v.peak
 	}
 	title := "With " + c.Failure.Name() + " lost at the peak, service " + reports.DescribeRecovery(c.Failure)
-	chart := newChart("failure", title, about)
+	chart := newChart("failure", title, v.load()+about)
 	f := chart.figure
 	f.height += 14
-	p := newPanel(f, 140, linearAxis([]float64{t.duration}, 8, text.Seconds),
+	p := newPanel(f, marginRight, 140, linearAxis([]float64{t.duration}, 8, text.Seconds),
 		linearAxis([]float64{top}, 4, text.Compact.Short), "Time")
 	t.drawRates(f, p)
 	marks := []result.Mark{{Name: "failure", Seconds: c.Failure.At}}

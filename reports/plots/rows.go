@@ -25,17 +25,17 @@ type row struct {
 	note      string
 }
 
-// usualNameWidth is the room for the name of a strategy, in points.
-const usualNameWidth = 190
+// maxNameWidth is the room for the name of a strategy, in points.
+const maxNameWidth = 250
 
 // drawRowText draws the text columns below the content so far. It returns the
 // area left for each row's graphic.
-func drawRowText(f *figure, rows []row, rowHeight, maxName float64) []box {
+func drawRowText(f *figure, rows []row, rowHeight float64) []box {
 	const gap, maxValue, maxNote = 12, 150, 190
 	var nameWidth, valueWidth, noteWidth float64
 	for _, r := range rows {
 		style := nameStyle.withBold(r.winner)
-		nameWidth = max(nameWidth, min(maxName, style.width(printable(r.name))))
+		nameWidth = max(nameWidth, min(maxNameWidth, style.width(printable(r.name))))
 		valueWidth = max(valueWidth, min(maxValue, style.width(r.valueText)))
 		noteWidth = max(noteWidth, min(maxNote, noteStyle.width(printable(r.note))))
 	}
@@ -48,7 +48,7 @@ func drawRowText(f *figure, rows []row, rowHeight, maxName float64) []box {
 		style := nameStyle.withBold(r.winner)
 		note := noteStyle.withColor(r.color)
 		y := f.height + rowHeight/2
-		f.text(style.fit(r.name, maxName), style, point{marginLeft, y}, alignLeft)
+		f.text(style.fit(r.name, maxNameWidth), style, point{marginLeft, y}, alignLeft)
 		f.text(style.fit(r.valueText, maxValue), style, point{valueRight, y}, alignRight)
 		f.text(note.fit(r.note, maxNote), note, point{valueRight + gap, y}, alignLeft)
 		areas[i] = box{marginLeft + nameWidth + gap, f.height, valueRight - valueWidth - gap, f.height + rowHeight}
@@ -59,9 +59,8 @@ func drawRowText(f *figure, rows []row, rowHeight, maxName float64) []box {
 
 // A rowChart plots one value per row on a shared horizontal axis.
 type rowChart struct {
-	rows      []row
-	axis      axis
-	nameWidth float64 // room for the names, if they need more than usual
+	rows []row
+	axis axis
 
 	// mark draws the value of row i into its area.
 	mark func(f *figure, i int, area box)
@@ -145,7 +144,7 @@ func (c *rowChart) draw(f *figure) {
 	if slices.ContainsFunc(c.rows, func(r row) bool { return isPositive(r.reference) }) {
 		f.height += 14 // leave room for the label of the reference line
 	}
-	areas := drawRowText(f, c.rows, rowHeight, max(c.nameWidth, usualNameWidth))
+	areas := drawRowText(f, c.rows, rowHeight)
 	for _, t := range c.axis.ticks {
 		x := c.at(t.Value, areas[0]).x
 		f.line(gridPen, point{x, areas[0].top}, point{x, f.height + 3})

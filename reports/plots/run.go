@@ -1,7 +1,6 @@
 package plots
 
 import (
-	"fmt"
 	"image/color"
 	"slices"
 
@@ -10,36 +9,25 @@ import (
 	"hotslot/result"
 )
 
-// maxGoalCharts is the number of charts that a run can have for goals other than throughput and P99.
-const maxGoalCharts = 3
-
 // ForResult returns the charts for a run. The first one answers the scenario's question: it shows the
-// most important objective, and states the problem and the fix.
+// most important objective.
 //
 //   - "throughput" and "p99", if the scenario has a workload. They are drawn over time if anything changes.
-//   - "goal-1" to "goal-3", for the metrics of [reports.Goals] that those two do not show
-//   - "backlog", if jobs wait in a queue
-//   - "sweep-goal", "sweep-throughput" and "sweep-p99", if the scenario has a [vary] table
-//   - "cpu", if some node is at least 5% busy
+//   - "goal", if the most important objective is on something else
+//   - "sweep-goal", "sweep-throughput" and "sweep-p99", if the metric changes with a setting of the [vary] table
+//   - "backlog", if jobs pile up in a queue
+//   - "cpu", if the load is steady and some node is at least 50% busy
 func ForResult(r *result.Result) []*Chart { return newRun(r).charts() }
 
-// ForAdvice returns the charts of [ForResult] for the options that were tried and, if there were experiments on the
-// cause, "causes".
-func ForAdvice(a *result.Advice) []*Chart {
-	r := *a.Result
-	r.Partial = r.Partial || a.Partial
-	charts := ForResult(&r)
-	if a.Symptom != nil && len(a.Suspects) > 0 {
-		charts = append(charts, causesChart(result.Rounded(a)).finish(newRun(&r).source))
-	}
-	return charts
-}
+// ForAdvice returns the charts of [ForResult] for the [reports.Shortlist] of a.
+func ForAdvice(a *result.Advice) []*Chart { return ForResult(reports.Shortlist(a)) }
 
 // A run is a result prepared for plotting.
 type run struct {
 	*result.Result
 	strategies []strategy // strategies that finished at least one seed
 	winner     string     // see [reports.Winner]; "" for none
+	subtitle   string     // the scenario and its load
 	source     string
 }
 
@@ -50,7 +38,7 @@ type strategy struct {
 
 func newRun(r *result.Result) *run {
 	r = result.Rounded(r) // draw the same charts from a result and from its JSON
-	out := &run{Result: r}
+	out := &run{Result: r, subtitle: subtitle(&r.Scenario, reports.DescribeLoad(r))}
 	out.source = source(&r.Scenario, r.Partial,
 		r.Model.Version, text.Plural(len(r.Seeds), "seed"), text.Seconds(r.Duration)+" measured")
 	for _, s := range r.Ordered() {
@@ -70,7 +58,7 @@ func (r *run) charts() []*Chart {
 	}
 	charts := r.goalCharts()
 	for i, c := range charts {
-		if i == 0 {
+		if i == 0 || c.Name == "p99" {
 			c.explain(reports.Explanation(r.Result))
 		}
 		c.finish(r.source)
@@ -79,12 +67,12 @@ func (r *run) charts() []*Chart {
 	return slices.DeleteFunc(charts, func(c *Chart) bool { return c == nil })
 }
 
-// goalCharts returns unfinished charts of throughput, P99 and the other goals, the most important first.
+// goalCharts returns unfinished charts of [reports.Charted].
 func (r *run) goalCharts() (charts []*Chart) {
 	throughput, p99 := reports.Throughput(r.Result), reports.P99(r.Result)
 	isOverTime := r.hasWorkload() && r.changesOverTime()
 	availability := r.availability()
-	all, count := reports.Charted(r.Result), 0
+	all := reports.Charted(r.Result)
 	// Over time, one chart shows both the throughput and the goal that sums it up.
 	isAvailability := func(g reports.Goal) bool {
 		return isOverTime && (g.Quantity.Equal(throughput.Quantity) || g.Quantity.Equal(availability.Quantity))
@@ -103,12 +91,18 @@ func (r *run) goalCharts() (charts []*Chart) {
 			charts = append(charts, r.throughputTimeline(throughput, availability))
 		case r.hasWorkload() && g.Quantity.Equal(throughput.Quantity):
 			charts = append(charts, r.goalChart("throughput", g))
-		case count < maxGoalCharts:
-			count++
-			charts = append(charts, r.goalChart(fmt.Sprint("goal-", count), g))
+		default:
+			charts = append(charts, r.goalChart("goal", g))
 		}
 	}
 	return charts
+}
+
+// newChart starts a chart whose subtitle gives the scenario and its load. The notes go below the plot.
+func (r *run) newChart(name, title, notes string) *Chart {
+	c := newChart(name, title, r.subtitle)
+	c.notes = printable(notes)
+	return c
 }
 
 func (r *run) hasWorkload() bool {

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"hotslot/internal/metric"
 	"hotslot/result"
@@ -40,6 +41,8 @@ func TestTitles(t *testing.T) {
 			"fast lowers P99 latency from 450 ms to 400 µs"},
 		{"one strategy", []result.Strategy{slow}, "Throughput", "P99 latency"},
 		{"overlapping intervals tie", []result.Strategy{uncertain(fast), best(uncertain(faster))},
+			"Throughput", "P99 latency"},
+		{"a small side effect", []result.Strategy{failing(fast), best(newStrategy("b", 180e3, 430))},
 			"Throughput", "P99 latency"},
 		{"the baseline fails fast", []result.Strategy{failing(faster), best(fast)},
 			"Throughput",
@@ -186,11 +189,11 @@ func TestJobQueue(t *testing.T) {
 	few.Workloads = []result.Workload{{Queue: &result.Queue{WaitP99: 3e6, Depths: []float64{1000, 2000, 3000}}}}
 	many.Workloads = []result.Workload{{Queue: &result.Queue{WaitP99: 2e3, Depths: []float64{4, 9, 5}}}}
 	charts := ForResult(newResult(few, many))
-	checkTitle(t, findChart(t, charts, "goal-1"), "many lowers P99 job wait from 3.00 s to 2.00 ms")
+	checkTitle(t, findChart(t, charts, "goal"), "many lowers P99 job wait from 3.00 s to 2.00 ms")
 	checkTitle(t, findChart(t, charts, "backlog"),
 		"many lowers the backlog of jobs from 3k to 5")
 	for _, c := range charts {
-		if strings.Contains(c.Title, "few") || c.Name != "backlog" && // whose panels have bold headings
+		if strings.Contains(c.Title, "few") ||
 			slices.ContainsFunc(c.figure.labels, func(l label) bool { return l.text == "few" && l.style.bold }) {
 			t.Errorf("%s features the overloaded strategy: %s", c.Name, c.Title)
 		}
@@ -216,17 +219,16 @@ func TestThresholdsChooseCharts(t *testing.T) {
 		}
 	}
 	add(below(metric.ErrorsRate, nil), "error rate", "%", 0.01, 0, 0)    // nothing to compare
-	add(below(metric.StaleRate, nil), "stale reads", "%", 0.5, 0.1, 0.2) // passes, so it comes last
+	add(below(metric.StaleRate, nil), "stale reads", "%", 0.5, 0.1, 0.2) // passes
 	add(below(metric.P99, map[string]string{"workload": "web"}), "P99 of web", "us", 2e3, 39e3, 200)
 	charts := ForResult(r)
-	got, want := chartNames(charts), []string{"p99", "throughput", "goal-1"}
+	got, want := chartNames(charts), []string{"p99", "throughput"}
 	if !slices.Equal(got, want) {
 		t.Fatalf("got charts %q, want %q", got, want)
 	}
 	web := findChart(t, charts, "p99")
 	checkTitle(t, web, "b lowers P99 of web from 39.0 ms to 200 µs")
 	findLabel(t, web, "limit 2 ms")
-	checkTitle(t, findChart(t, charts, "goal-1"), "b raises stale reads from 10.0% to 20.0%")
 }
 
 func TestSweep(t *testing.T) {
@@ -241,7 +243,9 @@ func TestSweep(t *testing.T) {
 			Varied: []result.Setting{{Path: "cluster.primaries", Value: v.primaries}}})
 	}
 	charts := ForResult(r)
-	checkTitle(t, findChart(t, charts, "sweep-p99"), "P99 latency shows no clear change with cluster.primaries")
+	if slices.Contains(chartNames(charts), "sweep-p99") {
+		t.Error("there is a chart of a P99 that does not change")
+	}
 	c := findChart(t, charts, "sweep-throughput")
 	checkTitle(t, c, "Throughput rises from 60k ops/s to 180k ops/s as cluster.primaries goes from 3 to 12")
 	dots := append(findShapes(c, misses), findShapes(c, meets)...)
@@ -286,20 +290,47 @@ func TestTimelineCPU(t *testing.T) {
 	}
 }
 
-func TestAdviceShowsSuspects(t *testing.T) {
-	p99 := func(us float64) result.Measurement { return result.Measurement{Name: "P99", Unit: "us", Value: us} }
-	a := &result.Advice{Result: newResult(newStrategy("today", 144e3, 450e3)), Symptom: new(p99(450e3))}
-	a.Suspects = []result.Suspect{
-		{
-			Role:     result.IsCause,
-			Settings: []result.OtherValue{{Path: "client.timeout", To: "1 s"}},
-			Value:    p99(400),
-			Share:    1,
-		},
-		{Role: result.IsCleared, Without: []result.Ref{{Kind: result.WorkloadRef, Name: "w"}}, Value: p99(440e3)},
+func TestAdviceDrawsOnlyItsShortlist(t *testing.T) {
+	const long = "topology-refresh-and-lower-node-timeout"
+	a := &result.Advice{Result: newResult(newStrategy("today", 144e3, 450e3))}
+	for i, name := range []string{long, "second", "third", "rejected", "no-catch"} {
+		s := newStrategy(name, 180e3, 300)
+		s.Series.P99[50] = 20e3
+		a.Result.Strategies = append(a.Result.Strategies, s)
+		a.Mitigations = append(a.Mitigations, result.Mitigation{Name: name, Recommended: i == 0 || i == 4})
 	}
-	c := findChart(t, ForAdvice(a), "causes")
-	for _, label := range []string{"With client.timeout = 1 s", "400 µs", "Without workload w", "little effect"} {
-		findLabel(t, c, label)
+	c := findChart(t, ForAdvice(a), "p99")
+	checkLabelCount(t, c, "meets SLO", 4)
+	checkLabelCount(t, c, "no-catch", 1)
+	checkLabelCount(t, c, "rejected", 0)
+	checkLabelCount(t, c, "…", 0)
+}
+
+func TestEveryChartStatesItsLoad(t *testing.T) {
+	r := newResult(newStrategy("a", 144e3, 450e3))
+	r.Strategies[0].Nodes = newNodes(1, 0.1)
+	r.Scenario.Title = "At 3k ops/s"
+	r.Scenario.Settings = []result.Setting{{Path: result.LoadFlag, Value: "60.0"}}
+	for _, name := range []string{"p99", "throughput", "cpu"} {
+		findLabel(t, findChart(t, ForResult(r), name), "At 3k ops/s. Load: 180k ops/s (60x the scenario's).")
+	}
+}
+
+func TestTimelineShadesWhatTheObjectiveLeavesOut(t *testing.T) {
+	s := newStrategy("a", 180e3, 300)
+	s.Control = &result.Control{Marks: []result.Mark{{Name: "move", Seconds: 2}}}
+	s.Migrations = []result.Migration{{Event: "move", Seeds: 1, SeedsCompleted: 1,
+		Start: result.One(4), Duration: result.One(2e6)}} // New nodes join first.
+	for window, want := range map[result.Window][2]string{
+		{From: 4 * time.Second, To: 8 * time.Second}:              {"4 s", "8 s"},
+		{FromEvent: "move", ToEvent: "move", To: 2 * time.Second}: {"2 s", "4 s"},
+		{FromEvent: "move", ToEvent: "move", ToEnd: true}:         {"4 s", "6 s"},
+	} {
+		s.SLO.Thresholds = []result.Threshold{{Condition: below(metric.P99, nil), Value: 300, Verdict: result.Pass}}
+		s.SLO.Thresholds[0].Quantity.Window = window
+		c := findChart(t, ForResult(newResult(s)), "p99")
+		shaded := findShapes(c, pen{color: shadeGray})
+		checkNear(t, "start of the window", shaded[0].right, findLabel(t, c, want[0]).bounds.center().x)
+		checkNear(t, "end of the window", shaded[1].left, findLabel(t, c, want[1]).bounds.center().x)
 	}
 }

@@ -52,7 +52,8 @@ func TestOverloadedP99IsStillRising(t *testing.T) {
 	}
 	checkLabelCount(t, c, "and rising", 1)
 	findLabel(t, c, "Problem")
-	checkLabelCount(t, c, `faster sets workload.quotes.script_time = "500us"`, 1)
+	findLabel(t, c, "Fix")
+	checkLabelCount(t, c, "script_time", 0)
 }
 
 func TestRampShowsItsPeak(t *testing.T) {
@@ -70,7 +71,12 @@ func TestRampShowsItsPeak(t *testing.T) {
 }
 
 func TestTimelineShowsTheWorkloadOfTheSLO(t *testing.T) {
-	c := findChart(t, simulate(t, "burst-on-another-shard")[:1], "p99")
+	charts := simulate(t, "burst-on-another-shard")
+	if got, want := chartNames(charts), []string{"p99", "throughput"}; !slices.Equal(got, want) {
+		t.Errorf("got charts %q, want %q", got, want)
+	}
+	findLabel(t, findChart(t, charts, "throughput"), "Throughput of sessions (ops/s)")
+	c := findChart(t, charts, "p99")
 	findLabel(t, c, "P99 of sessions (log scale)")
 	findLabel(t, c, "limit 10 ms")
 	if crossesLimit(c, true) {

@@ -115,12 +115,13 @@ func (r *run) sweepCharts() (charts []*Chart) {
 	return append(charts, r.sweepChart("sweep-throughput", sw, throughput), r.sweepChart("sweep-p99", sw, p99))
 }
 
-// sweepChart plots one metric. It returns nil if the metric has no values.
+// sweepChart plots one metric. It returns nil if the setting makes no clear difference to it.
 func (r *run) sweepChart(name string, sw sweep, g reports.Goal) *Chart {
 	x := sw.axis()
 	position := func(v variant) float64 { return x.ticks[slices.Index(sw.values, v.value)].Value }
 	var curves []curve
-	title, largestChange := g.Title()+" shows no clear change with "+sw.path, 0.0
+	var title string
+	var largestChange float64
 	for _, group := range sw.groups {
 		variants := slices.DeleteFunc(slices.Clone(group.variants), func(v variant) bool {
 			y, ok := g.Readings[v.Name]
@@ -154,18 +155,17 @@ func (r *run) sweepChart(name string, sw sweep, g reports.Goal) *Chart {
 		}
 		curves = append(curves, c)
 	}
-	if curves == nil {
+	if largestChange == 0 {
 		return nil
 	}
 	_, ys := curveValues(curves)
-	y, about := linearAxis(ys, 5, g.Unit.Short), g.Title()
+	y := linearAxis(ys, 5, g.Unit.Short)
 	if g.IsTime {
-		y, about = latencyAxis(ys, 6), about+", on a log scale,"
+		y = latencyAxis(ys, 6)
 	} else if g.Quantity.Metric == metric.Throughput {
-		y, about = linearAxis(ys, 5, text.Compact.Short), "Successful operations per second"
+		y = linearAxis(ys, 5, text.Compact.Short)
 	}
-	about += " for each value of " + sw.path + ". Hollow points do not meet the SLO."
-	c := newChart(name, title, about+grayNote(curves)+r.intervalNote())
+	c := r.newChart(name, title, " Hollow points do not meet the SLO."+r.intervalNote())
 	drawCurves(c.figure, curves, x, y, sw.path)
 	return c.finish(r.source)
 }

@@ -199,7 +199,7 @@ func (r *run) throughputTimeline(throughput, summary reports.Goal) *Chart {
 		about += " Spikes of up to " + text.Rate.Short(peak) + " are cut off."
 		peak = 1.5 * typical
 	}
-	return r.timelineChart("throughput", about, summary, timelines, column{
+	columns := []column{{
 		heading: "Throughput" + ofWorkload(throughput) + " (ops/s)",
 		share:   1,
 		axis:    func(ticks int) axis { return linearAxis([]float64{peak, limit}, ticks, text.Compact.Short) },
@@ -208,7 +208,29 @@ func (r *run) throughputTimeline(throughput, summary reports.Goal) *Chart {
 			t.drawLimit(f, p, throughput)
 			t.drawDeadline(f, p, summary)
 		},
-	})
+	}}
+	if ofWorkload(throughput) != "" {
+		columns = append(columns, r.totalColumn())
+		columns[0].share, columns[1].share = 0.6, 0.4
+	}
+	return r.timelineChart("throughput", about, summary, timelines, columns...)
+}
+
+// totalColumn draws the throughput of all workloads, which shows when a job runs.
+func (r *run) totalColumn() column {
+	totals := map[string]timeline{}
+	var values []float64
+	for _, t := range r.timelines(result.Quantity{}) {
+		totals[t.Name], values = t, append(values, t.throughput...)
+	}
+	return column{
+		heading: "All workloads (ops/s)",
+		axis:    func(ticks int) axis { return linearAxis(values, ticks, text.Compact.Short) },
+		draw: func(t timeline, f *figure, p panel) {
+			total := totals[t.Name]
+			total.drawLine(f, p, total.throughput, false)
+		},
+	}
 }
 
 // p99Timeline draws P99 over time. Next to it are the error rate, if failures would make P99 look better than it is,
@@ -267,17 +289,14 @@ func (t timeline) errorRates() []float64 {
 // explain what the columns draw, each after a space.
 func (r *run) timelineChart(name, notes string, g reports.Goal, timelines []timeline, columns ...column) *Chart {
 	const nameWidth, tickWidth = 150, 48
-	about := "Each strategy is labeled with its " + g.Name
-	if limit := g.Readings[timelines[0].Name].Limit; limit > 0 {
-		about += " (limit " + g.Unit.Short(limit) + ")"
-	}
-	c := newChart(name, r.title(g), about+"."+notes+r.timelineNotes(timelines))
+	c := r.newChart(name, r.title(g), notes+r.timelineNotes(timelines, g))
 	f, heading := c.figure, noteStyle.withColor(ink).withBold(true)
 	height := max(56, min(150, 240/float64(len(timelines))))
 	f.height += 15
 	for i, t := range timelines {
 		top, left := f.height+16, float64(marginLeft+nameWidth)
-		t.drawName(f, top, nameWidth, g)
+		nameBottom := t.drawName(f, top, nameWidth, g)
+		from, to := t.bounds(g.Readings[t.Name].Window)
 		for _, col := range columns {
 			timeAxis := linearAxis([]float64{t.duration}, min(6, int(10*col.share)), text.Seconds)
 			if t.duration > 0 {
@@ -288,25 +307,46 @@ func (r *run) timelineChart(name, notes string, g reports.Goal, timelines []time
 			if i == 0 {
 				f.text(heading.fit(col.heading, p.right-p.left), heading, point{p.left, top - 25}, alignLeft)
 			}
-			f.rect(shadeGray, box{p.left, p.top, p.at(t.warmup(), 0).x, p.bottom})
+			f.rect(shadeGray, box{p.left, p.top, p.at(from, 0).x, p.bottom})
+			f.rect(shadeGray, box{p.at(to, 0).x, p.top, p.right, p.bottom})
 			p.drawAxes(f, smallStyle)
 			col.draw(t, f, p)
 			drawEvents(f, p, t.events())
 			t.drawMigrations(f, p)
 			left = right
 		}
-		f.height = top + height + 20
+		f.height = max(top+height+20, nameBottom-8)
 	}
 	return c
 }
 
+// bounds returns the start and the end of w in seconds. It returns those of the measured interval if w is zero, or
+// depends on a time that the result does not have.
+func (t timeline) bounds(w result.Window) (from, to float64) {
+	times := map[string]float64{"": 0}
+	for _, e := range slices.Backward(t.events()) {
+		times[e.Name] = e.Seconds
+	}
+	from, hasFrom := times[w.FromEvent]
+	to, hasTo := times[w.ToEvent]
+	for _, m := range t.Migrations {
+		if w.ToEnd && m.Event == w.ToEvent && m.SeedsCompleted == m.Seeds {
+			return m.Start.Mean, m.Start.Mean + m.Duration.Mean/1e6
+		}
+	}
+	if w == (result.Window{}) || w.ToEnd || !hasFrom || !hasTo {
+		return t.warmup(), t.duration
+	}
+	return from + w.From.Seconds(), to + w.To.Seconds()
+}
+
 // timelineNotes explains the marks that all charts over time share.
-func (r *run) timelineNotes(timelines []timeline) (notes string) {
+func (r *run) timelineNotes(timelines []timeline, g reports.Goal) (notes string) {
 	if slices.ContainsFunc(timelines, func(t timeline) bool { return len(t.Migrations) > 0 }) {
 		notes += " A black bar marks a slot migration."
 	}
-	if r.Warmup > 0 {
-		notes += " The warm-up is shaded."
+	if r.Warmup > 0 || g.Quantity.HasWindow() {
+		notes += " The " + g.Name + " leaves out the shaded time."
 	}
 	if len(r.Seeds) > 1 {
 		notes += " Lines are means over the seeds."
@@ -320,13 +360,16 @@ func (r *run) timelineNotes(timelines []timeline) (notes string) {
 	return notes
 }
 
-// drawName draws the strategy's name, and below it its value of g and its verdict.
-func (t timeline) drawName(f *figure, y, width float64, g reports.Goal) {
+// drawName draws the strategy's name, and below it its value of g and its verdict. It returns where they end.
+func (t timeline) drawName(f *figure, y, width float64, g reports.Goal) float64 {
 	add := func(s string, style textStyle) {
 		f.text(style.fit(s, width), style, point{marginLeft, y + 4}, alignLeft)
 		y += 15
 	}
-	add(t.Name, aboutStyle.withColor(ink).withBold(true))
+	bold := aboutStyle.withColor(ink).withBold(true)
+	for _, line := range bold.wrapName(t.Name, width) {
+		add(line, bold)
+	}
 	add(g.Readings[t.Name].Text, noteStyle.withColor(ink))
 	for _, line := range noteStyle.wrap(reports.VerdictNote(t.Strategy, g.Quantity), width, 2) {
 		add(line, noteStyle.withColor(t.color))
@@ -344,6 +387,7 @@ func (t timeline) drawName(f *figure, y, width float64, g reports.Goal) {
 			add("migration takes "+text.Micros.Short(m.Duration.Mean), noteStyle)
 		}
 	}
+	return y
 }
 
 // drawLimit draws the limit on g, if there is one, across a panel that plots g.
@@ -364,7 +408,7 @@ func (t timeline) drawDeadline(f *figure, p panel, g reports.Goal) {
 	if at := fault.Trigger.AtS + limit/1e6; at <= t.duration {
 		x := p.at(at, 0).x
 		f.line(limitPen, point{x, p.top - 2}, point{x, p.bottom})
-		f.tryText("limit", smallStyle.withColor(ink), point{x, p.top - 8}, alignCenter)
+		f.tryText("limit "+g.Unit.Short(limit), smallStyle.withColor(ink), point{x, p.top - 8}, alignCenter)
 	}
 }
 

@@ -24,6 +24,15 @@ func subject(names []string, total int, singular, plural string) string {
 	return fmt.Sprintf("%d of %d strategies %s", len(names), total, plural)
 }
 
+// subtitle returns the title of the scenario, if it has one, followed by the given sentences.
+func subtitle(s *result.Scenario, sentences string) string {
+	title := strings.TrimSuffix(s.Title, ".")
+	if title != "" && !strings.HasSuffix(title, "?") {
+		title += "."
+	}
+	return strings.TrimSpace(title + " " + sentences)
+}
+
 // source joins the scenario's file name and further details into a footer.
 func source(s *result.Scenario, partial bool, details ...string) string {
 	var parts []string
