@@ -3,7 +3,6 @@ package reports
 import (
 	"math"
 	"slices"
-	"strings"
 
 	"hotslot/internal/metric"
 	"hotslot/internal/text"
@@ -23,6 +22,7 @@ type Content struct {
 	Provenance      string            `json:"provenance"` // file name, seeds and duration
 	Model           string            `json:"model"`      // server version, topology and cost profile
 	Partial         string            `json:"partial"`    // warning shown if the run was interrupted
+	Action          string            `json:"action"`     // what the strategy in Headline does, if that is a fix
 	Headline        string            `json:"headline"`
 	Mechanism       string            `json:"mechanism"`  // explanation of the baseline's bottleneck
 	Opening         []doc.Line        `json:"opening"`    // shown below the headline
@@ -102,7 +102,6 @@ func NewContent(r *result.Result) *Content {
 		Provenance: provenance(r),
 		Model:      model(r),
 		Partial:    partialWarning(r),
-		Headline:   headline(r, Conclusion(r)),
 		Mechanism:  explainMechanism(subjectOf(r)),
 		Opening:    pageLines(openingLines(r)),
 		Closing:    pageLines(closingLines(r)),
@@ -110,6 +109,7 @@ func NewContent(r *result.Result) *Content {
 		Comparison: strategies(r, r.Ordered()),
 		P99:        Compare(r, P99(r)),
 	}
+	c.Action, c.Headline = headline(r, Conclusion(r))
 	if lead := r.Lead(); lead != nil {
 		c.Lead = lead.Name
 	}
@@ -119,8 +119,8 @@ func NewContent(r *result.Result) *Content {
 	}
 	for i := range r.Strategies {
 		s := &r.Strategies[i]
-		descriptions, settings := describeChanges(s, baseline)
-		content := StrategyContent{Changes: strings.Join(append(descriptions, settings...), "; ")}
+		var content StrategyContent
+		content.Changes, _ = describeAction(s, baseline)
 		content.Color, content.CPU = palette.Of(ShownVerdict(s)).CSS(), formatCPU(s)
 		content.HasLatency = s.HasLatency()
 		content.P99Limit = p99Limit(s)
@@ -158,12 +158,15 @@ func NewContent(r *result.Result) *Content {
 // NewAdviceContent returns the content of the HTML report for a.
 func NewAdviceContent(a *result.Advice) *Content {
 	a = result.Rounded(a)
-	c := NewContent(a.Result)
-	c.Headline = headline(a.Result, adviceConclusion(a))
-	c.Opening = pageLines(append(adviceProblemLines(a, false), recommendationLines(a)...))
-	c.Closing = pageLines(adviceSLOLines(a))
+	r := Shortlist(a)
+	c := NewContent(r)
+	c.Action, c.Headline = headline(r, adviceConclusion(a))
+	c.Opening = pageLines(adviceProblemLines(a, false))
+	c.Closing = pageLines(append(recommendationLines(a), adviceSLOLines(a)...))
 	for _, m := range a.Mitigations {
-		c.Recommendations = append(c.Recommendations, Recommendation{optionSummary(a, m), m.Settings})
+		if r.Strategy(m.Name) != nil {
+			c.Recommendations = append(c.Recommendations, Recommendation{optionSummary(a, m), m.Settings})
+		}
 	}
 	if a.Partial {
 		c.Partial = interruptedSearch

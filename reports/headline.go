@@ -7,17 +7,24 @@ import (
 	"hotslot/result"
 )
 
-// headline returns the first line of the HTML report: the conclusion, unless the evidence does not support one.
-func headline(r *result.Result, conclusion string) string {
+// headline returns the answer of the HTML report: the conclusion, unless the evidence does not support one. If the
+// conclusion recommends a fix, action says what that does, unless only its settings could.
+func headline(r *result.Result, conclusion string) (action, answer string) {
+	base := &r.Strategies[r.Baseline]
 	switch e := &r.Scenario.Evidence; {
 	case DescribeMisfit(e) != "":
-		return "The scenario does not reproduce the real cluster."
+		return "", "The scenario does not reproduce the real cluster."
 	case e.IsAmbiguous():
-		return "The answer depends on something that was not measured."
-	case len(r.Seeds) == 0 || r.Strategies[r.Baseline].Idle:
-		return ""
+		return "", "The answer depends on something that was not measured."
+	case len(r.Seeds) == 0 || base.Idle:
+		return "", ""
 	}
-	return text.Clean(conclusion)
+	if s := Winner(r); s != nil && !base.SLO.IsMet() && len(base.SLO.Invented) == 0 {
+		if changes, isInWords := describeAction(s, base); isInWords {
+			action = text.Capitalize(changes)
+		}
+	}
+	return text.Clean(action), text.Clean(conclusion)
 }
 
 // explainMechanism explains the principle behind a strategy's problem. It returns "" if the verdict

@@ -111,7 +111,12 @@ func TestFiguresAgreeAndAppearOnce(t *testing.T) {
 
 func TestPageChartsTheMissedObjective(t *testing.T) {
 	const blue, red = "#0072b2", "#cc2b1d"
-	c := reports.NewContent(simulate(t, "export-delays-checkout"))
+	r := simulate(t, "export-delays-checkout")
+	r.Lead().Description = "slow down the export"
+	c := reports.NewContent(r)
+	if c.Action != "Slow down the export" {
+		t.Errorf("got the action %q, want the description of the fix", c.Action)
+	}
 	chart := c.Charts[0]
 	if chart.Title != "P99 latency of checkout at the peak" || chart.Rows[0].Reference != 2000 ||
 		chart.Rows[0].Value.Mean < 2000 || chart.Rows[1].Value.Mean > 2000 {

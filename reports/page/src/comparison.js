@@ -4,10 +4,8 @@ import { byId, el, setChildren, swatch } from "./dom.js";
 import { formatNumber, formatPercent } from "./format.js";
 import { drawLineChart } from "./line-chart.js";
 import { drawRowChart } from "./row-chart.js";
-import { SATURATED } from "./run.js";
-import { line, svg } from "./svg.js";
 import { findSweep, groupName } from "./sweep.js";
-import { capitalize, clamp, truncate } from "./util.js";
+import { capitalize, truncate } from "./util.js";
 
 // Labels for the verdict on a strategy's SLO.
 const VERDICT_LABELS = { pass: "✓ meets", fail: "✗ misses", inconclusive: "? inconclusive" };
@@ -34,20 +32,26 @@ function sweepMetric({ title, log, unit, rows, reference }) {
   };
 }
 
-/** Draws a reports.Comparison, or hides the section if there is none. */
-export function drawComparison(chart, runs, onSelect) {
-  byId("goal").hidden = !chart;
-  if (!chart) return;
-  byId("goal-title").textContent = chart.title;
-  const rows = chart.rows.map((row) => {
-    const run = runs.find(({ name }) => name === row.name);
-    return { ...row, color: run.color, onClick: () => onSelect(run) };
-  });
-  drawRowChart(byId("goal-chart"), { ...chart, rows });
-  byId("goal-note").textContent = [
-    "Blue meets the SLO, and red misses it.",
-    chart.log ? "The scale is logarithmic." : "",
-    runs.some((run) => run.strategy.seeds_finished > 1) ? "Error bars are 95% confidence intervals." : "",
+/** Draws each reports.Comparison of the content, side by side if there is room. */
+export function drawComparisons({ charts, provenance }, runs, onSelect) {
+  const panels = (charts ?? []).map(() => el("div"));
+  setChildren(
+    byId("charts"),
+    panels.map((panel, i) => el("div", {}, el("h3", {}, charts[i].title), panel)),
+  );
+  for (const [i, panel] of panels.entries()) {
+    const rows = charts[i].rows.map((row) => {
+      const run = runs.find(({ name }) => name === row.name);
+      const name = `${VERDICT_LABELS[row.verdict][0]} ${row.name}`;
+      return { ...row, name, color: run.color, onClick: () => onSelect(run) };
+    });
+    drawRowChart(panel, { ...charts[i], rows });
+  }
+  byId("charts-note").textContent = [
+    `${provenance}.`,
+    charts && "Blue (✓) meets the SLO, and red (✗) misses it.",
+    charts && runs[0].strategy.seeds_finished > 1 ? "Error bars are 95% confidence intervals." : "",
+    "Click a strategy to play it back.",
   ].join(" ");
 }
 
@@ -99,9 +103,8 @@ export function drawSweepChart(charts, runs, onSelect) {
   });
 }
 
-/** Renders the text report's strategy table, adding a small chart of CPU to each row. */
+/** Renders the text report's strategy table. */
 export function drawStrategyTable(container, table, runs, selected, onSelect) {
-  const showCPU = runs.some((run) => run.busiestNode().utilization > 0.05);
   const headings = table.headings.slice(2);
 
   const rows = (table.rows ?? []).map(([, name, ...cells], i) => {
@@ -138,7 +141,6 @@ export function drawStrategyTable(container, table, runs, selected, onSelect) {
         ),
       ),
       el("td", { class: `outcome ${verdict}` }, VERDICT_LABELS[verdict]),
-      showCPU && el("td", {}, cpuSparkline(run)),
       cells.map((cell, column) => el("td", { class: columnClass(headings[column], column) }, cell)),
     );
   });
@@ -149,7 +151,6 @@ export function drawStrategyTable(container, table, runs, selected, onSelect) {
     {},
     heading(null, "Strategy"),
     heading("outcome", "SLO"),
-    showCPU && heading(null, "CPU per primary"),
     headings.map((name, column) => heading(columnClass(name, column), sentenceCase(name))),
   );
   const element = el("table", { class: "strategies" }, el("thead", {}, head), el("tbody", {}, rows));
@@ -166,30 +167,4 @@ function sentenceCase(heading) {
 function columnClass(heading, column) {
   if (heading === "TRADE-OFFS") return "optional";
   return column === 1 ? "number" : "number optional";
-}
-
-function cpuSparkline(run) {
-  const utilizations = run
-    .shards()
-    .slice(0, 60)
-    .map(({ primary }) => run.nodes[primary].utilization);
-  const barWidth = clamp(110 / utilizations.length, 2, 24);
-  const [width, height] = [utilizations.length * barWidth, 28];
-  const bars = utilizations.map((cpu, i) => {
-    const barHeight = cpu * (height - 3);
-    return el("rect", {
-      x: i * barWidth,
-      y: height - barHeight,
-      width: Math.max(1, barWidth - 2),
-      height: barHeight,
-      class: cpu > SATURATED ? "hot" : "cpu",
-    });
-  });
-  return svg(
-    width,
-    height,
-    `CPU: ${utilizations.slice(0, 12).map(formatPercent).join(", ")}`,
-    line(0, 3, width, 3, "grid"),
-    bars,
-  );
 }

@@ -37,12 +37,12 @@ function formatDecimal(x, precision, scale) {
   return fraction ? `${grouped}.${fraction}` : grouped;
 }
 
-/** Formats x with three significant digits, using the suffix that suits the reference value. */
-export function formatNumber(x, unit, reference = x) {
+/** Formats x with three significant digits. */
+export function formatNumber(x, unit) {
   if (!Number.isFinite(x)) return "-";
   if (x === 0) return "0";
   const precision = Number.isInteger(x) && Math.abs(x) < 1000 ? 0 : exponentOf(x, 3) - 2;
-  const magnitude = Math.abs(Number(reference.toPrecision(3)));
+  const magnitude = Math.abs(Number(x.toPrecision(3)));
   const [scale, suffix] = unit.findLast(([exponent]) => magnitude >= 10 ** exponent) ?? unit[0];
   return formatDecimal(x, precision, scale) + suffix;
 }
@@ -72,15 +72,3 @@ export function formatPercent(fraction) {
 
 /** Removes trailing zeros after the decimal point: "2.50 ms" becomes "2.5 ms". */
 export const trimZeros = (text) => text.replace(/(\.\d*?)0+(?=\D|$)/, "$1").replace(/\.(?=\D|$)/, "");
-
-/**
- * Returns a function that formats all the given durations (in microseconds) in the same unit,
- * because "447 ms" next to "368 µs" looks like a small difference. It uses the unit of the longest
- * duration, but avoids seconds if the shortest is under 10 ms.
- */
-export function commonMicrosFormatter(durations) {
-  const measured = durations.filter((micros) => micros > 0);
-  const longest = Math.max(...measured);
-  const reference = Math.min(...measured) < 10_000 ? Math.min(longest, 900_000) : longest;
-  return (micros) => formatNumber(micros, MICROSECONDS, reference);
-}

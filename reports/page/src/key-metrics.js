@@ -1,5 +1,5 @@
 import { el } from "./dom.js";
-import { commonMicrosFormatter, formatCount, formatPercent, formatRate, formatSeconds } from "./format.js";
+import { formatCount, formatMicros, formatPercent, formatRate, formatSeconds } from "./format.js";
 
 const MIN_PENDING = 0.005; // A smaller backlog at the end of a run is just requests in flight.
 
@@ -9,7 +9,6 @@ const MIN_PENDING = 0.005; // A smaller backlog at the end of a run is just requ
  */
 export function keyMetrics(runs) {
   const p99 = (run) => run.strategy.latency.p99_us.mean;
-  const formatLatency = commonMicrosFormatter(runs.map(p99));
   const estimate = (run, value) => (run.isPreview ? `≈ ${value}` : value);
   const pending = (run) => (run.outcomes().pending > MIN_PENDING ? run.outcomes().pending : 0);
   const hasErrors = runs.some((run) => run.strategy.errors.rate > 0);
@@ -21,7 +20,7 @@ export function keyMetrics(runs) {
   const formatP99 = (run) => {
     if (!run.hasReliableP99()) return "…";
     if (!run.hasLatency) return "-";
-    return estimate(run, formatLatency(p99(run))) + (run.strategy.latency.rising ? " and rising" : "");
+    return estimate(run, formatMicros(p99(run))) + (run.strategy.latency.rising ? " and rising" : "");
   };
   // A preview is too short or too slow to measure these.
   const formatGoal = (name) => (run) =>

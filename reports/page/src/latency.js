@@ -1,7 +1,7 @@
 // Charts of the latency distribution and of where the time is spent.
 
 import { el, setChildren, swatch } from "./dom.js";
-import { commonMicrosFormatter, formatMicros, formatPercent } from "./format.js";
+import { formatMicros, formatPercent } from "./format.js";
 import { linearScale, linePath, logAxis, logScale } from "./scales.js";
 import { chartWidth, em, gridLines, svg, text, thresholdLine } from "./svg.js";
 import { legendLine } from "./time-chart.js";
@@ -121,15 +121,12 @@ export function drawLatencyBreakdown(container, runs) {
   const width = chartWidth(container);
   const durations = (run, population) =>
     COMPONENTS.map(({ field }) => run.strategy.latency_breakdown[population][field] || 0);
-  const formatTotal = commonMicrosFormatter(
-    runs.flatMap((run) => POPULATIONS.map(([population]) => sum(durations(run, population)))),
-  );
 
   const stackedBar = (name, parts) => {
     const total = sum(parts);
     if (total === 0) return null;
     const segments = COMPONENTS.map((component, i) => ({ ...component, share: parts[i] / total }));
-    return drawStackedBar(el("p", {}, `${name}: `, el("b", {}, formatTotal(total))), segments, width);
+    return drawStackedBar(el("p", {}, `${name}: `, el("b", {}, formatMicros(total))), segments, width);
   };
 
   setChildren(

@@ -1,5 +1,5 @@
 import { ClusterView, describeCluster } from "./cluster-view.js";
-import { drawComparison, drawStrategyTable, drawSweepChart } from "./comparison.js";
+import { drawComparisons, drawStrategyTable, drawSweepChart } from "./comparison.js";
 import { byId, el, setChildren } from "./dom.js";
 import { hasEngine } from "./engine.js";
 import { formatSeconds } from "./format.js";
@@ -117,9 +117,8 @@ export class ReportPage {
       this.select(selected);
       byId("cluster").scrollIntoView({ behavior: prefersReducedMotion() ? "auto" : "smooth" });
     };
-    const charts = this.content.charts ?? [];
-    drawSweepChart(charts, runs, (selected) => this.select(selected));
-    drawComparison(charts[0], runs, selectAndScroll);
+    drawSweepChart(this.content.charts ?? [], runs, (selected) => this.select(selected));
+    drawComparisons(this.content, runs, selectAndScroll);
     drawStrategyTable(byId("strategies"), this.content.comparison, runs, this.#selected, selectAndScroll);
     byId("latency").hidden = Boolean(run.strategy.idle);
     drawPercentileChart(byId("percentiles"), runs.includes(run) ? runs : [...runs, run], run, reference);

@@ -2,23 +2,25 @@
 
 import { argumentsOf, commandLine } from "./command.js";
 import { byId, el, setChildren } from "./dom.js";
-import { beforeAfterTable } from "./key-metrics.js";
 import { capitalize } from "./util.js";
 
-/** Renders the title and the verdict. lead is the first run that improves on the baseline, if any. */
+const paragraphs = (text) => text.trim().split(/\n\n+/);
+
+/** Renders the title, the question and the answer. lead is the first run that improves on the baseline, if any. */
 export function renderVerdict(content, baseline, lead) {
-  const { result, title, headline, mechanism } = content;
+  const { result, title, action, headline, mechanism } = content;
   document.title = `${title} · hotslot`;
   byId("title").textContent = title;
   byId("model").textContent = content.model;
   setChildren(byId("warning"), content.partial, content.failure && ` ${content.failure}`);
 
-  byId("headline").textContent = headline;
-  byId("headline").hidden = !headline;
-  byId("headline").classList.toggle("long", headline.length > 44);
+  byId("question").textContent = paragraphs(result.scenario.description)[0];
+  // A fix is named only after the reader has been told what it is.
+  byId("action").textContent = action || headline;
+  byId("action").hidden = !headline;
+  byId("headline").textContent = action && headline;
   byId("mechanism").textContent = mechanism;
   byId("mechanism").hidden = !mechanism;
-  setChildren(byId("key-metrics"), lead && beforeAfterTable(baseline, lead));
 
   const isUnsolved = baseline.strategy.slo.verdict === "fail" && !lead && !content.recommendations;
   const nextStep = {
@@ -26,10 +28,12 @@ export function renderVerdict(content, baseline, lead) {
     text: `To search for a fix, run: ${commandLine(["advise", argumentsOf(result)[0]])}`,
   };
   setChildren(byId("verdict"), content.opening?.map(verdictRow), isUnsolved && verdictRow(nextStep));
-  // The headline is not repeated, unless a line without a label continues it.
-  const closing = content.closing?.filter(
-    ({ text }, i, lines) => text !== headline || lines[i + 1]?.label === "",
-  );
+  // The headline is not repeated. A line that continues it takes over its label.
+  const closing = content.closing
+    ?.map((line, i, lines) =>
+      lines[i - 1]?.text === headline && !line.label ? { ...line, label: "RESULT" } : line,
+    )
+    .filter(({ text }) => text !== headline);
   setChildren(byId("other-verdicts"), closing?.map(verdictRow), content.notes?.map(verdictRow));
 }
 
@@ -44,13 +48,10 @@ export function renderDetails(content) {
       el("div", {}, el("p", {}, summary), el("pre", {}, settings.trim())),
     ),
   );
-  byId("provenance").textContent = content.provenance;
   setChildren(
     byId("about"),
-    description
-      .trim()
-      .split(/\n\n+/)
-      .filter(Boolean)
+    paragraphs(description)
+      .slice(1)
       .map((paragraph) => el("p", {}, paragraph)),
   );
   byId("command").textContent = commandLine([recommendations ? "advise" : "run", ...argumentsOf(result)]);

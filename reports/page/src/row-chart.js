@@ -19,7 +19,7 @@ export function drawRowChart(container, { title, log, reference, unit, rows }) {
   const { low, high, ticks } = log ? logAxis(values) : { low: 0, high: Math.max(...values) || 1, ticks: [] };
   const x = (log ? logScale : linearScale)(low, high, left, right);
   const limits = [...new Set(rows.filter((row) => row.reference > 0).map((row) => format(row.reference)))];
-  const top = limits.length > 0 ? 1.6 * em() : 0;
+  const top = 1.6 * em(); // With or without a limit, so that the rows of adjacent charts line up.
   const barHeight = 1.3 * em();
   const rowHeight = barHeight + (namesAbove ? 1.8 : 0.7) * em();
   const bottom = top + rows.length * rowHeight;

@@ -250,10 +250,10 @@ export class Run {
 
   /**
    * Returns the best bucket to show first: the middle of the errors if there are any, otherwise a
-   * latency spike if there is one, otherwise the middle of the measured period.
+   * latency spike if there is one, otherwise the height of a job, otherwise the middle of the measured period.
    */
   mostInterestingBucket() {
-    const { errors, first_measured_bucket: firstMeasured } = this.series;
+    const { errors, throughput, first_measured_bucket: firstMeasured } = this.series;
     let remaining = sum(errors) / 2;
     for (let bucket = 0; remaining > 0; bucket++) {
       remaining -= errors[bucket];
@@ -262,6 +262,8 @@ export class Run {
     const middle = this.bucketAt(this.midpointSeconds);
     const p99 = this.p99Series().map((value, bucket) => (bucket < firstMeasured ? 0 : value));
     const peak = Math.max(...p99);
-    return p99[middle] && peak > 10 * p99[middle] ? p99.indexOf(peak) : middle;
+    if (p99[middle] && peak > 10 * p99[middle]) return p99.indexOf(peak);
+    if (!this.strategy.workloads?.some(({ job }) => job)) return middle;
+    return throughput.indexOf(Math.max(...throughput.slice(firstMeasured)), firstMeasured);
   }
 }

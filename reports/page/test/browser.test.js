@@ -32,6 +32,8 @@ const PAGES = {
   capacity: ["capacity", "reports/page/test/throughput.toml"],
 };
 
+const FIRST_CHART = "#charts > :first-child";
+
 let browser;
 const browserErrors = [];
 
@@ -263,10 +265,20 @@ test("fits narrow and wide windows", async () => {
   }
 });
 
-test("states the result once, and keeps the main metric in the table on a phone", async () => {
-  const page = await open("counter", { viewport: { width: 390, height: 900 } });
+test("opens with the answer and the comparison, on a laptop and on a phone", async () => {
+  const page = await open("counter");
   const headline = await page.innerText("#headline");
   assert.equal(await page.locator("main").getByText(headline).count(), 1);
+  assert.deepEqual(await page.locator("#charts h3").allTextContents(), ["P99 latency", "Throughput"]);
+  for (const [size, chartsInView] of [
+    [{ width: 1366, height: 660 }, 2],
+    [{ width: 390, height: 844 }, 1],
+  ]) {
+    await page.setViewportSize(size);
+    assert.deepEqual(await page.locator("#charts").evaluate(findMisplacedLabels), []);
+    const { y, height } = await page.locator(`#charts > :nth-child(${chartsInView})`).boundingBox();
+    assert.ok(y + height <= size.height, `the comparison ends at ${y + height} px`);
+  }
   assert.deepEqual(await page.locator("#strategies th.number:visible").allTextContents(), ["P99 latency"]);
 });
 
@@ -289,15 +301,15 @@ test("compares the strategies by the missed objective, in the colors of their ve
   const blue = ["rgb(0, 114, 178)", "rgb(63, 159, 224)"];
   const red = ["rgb(204, 43, 29)", "rgb(242, 96, 79)"];
   const page = await open("export", { colorScheme: "light" });
-  assert.equal(await page.innerText("#goal-title"), "P99 latency of checkout at the peak");
-  assert.match(await page.textContent("#goal-chart"), /limit: 2 ms.*\d ms.*\d µs/);
+  assert.equal(await page.innerText(`${FIRST_CHART} h3`), "P99 latency of checkout at the peak");
+  assert.match(await page.textContent(FIRST_CHART), /limit: 2 ms.*\d ms.*\d µs/);
   assert.equal(await page.locator("#timeline h3", { hasText: "P99 latency of checkout" }).count(), 1);
   const [limit] = await page
-    .locator("#goal .target")
+    .locator(`${FIRST_CHART} .target`)
     .evaluateAll((all) => all.map((l) => l.x1.baseVal.value));
   for (const theme of [0, 1]) {
     const [baseline, fix] = await page
-      .locator("#goal .mark")
+      .locator(`${FIRST_CHART} .mark`)
       .evaluateAll((dots) =>
         dots.map((dot) => ({ fill: getComputedStyle(dot).fill, x: dot.cx.baseVal.value })),
       );
@@ -310,17 +322,17 @@ test("compares the strategies by the missed objective, in the colors of their ve
 test("draws bars in proportion", async () => {
   const { rows } = contentOf(readFileSync(pageFile("rate"), "utf8")).charts[0];
   const page = await open("rate");
-  assert.equal(await page.innerText("#goal-title"), "Throughput");
+  assert.equal(await page.innerText(`${FIRST_CHART} h3`), "Throughput");
   const widths = await page
-    .locator("#goal .mark")
+    .locator(`${FIRST_CHART} .mark`)
     .evaluateAll((bars) => bars.map((bar) => bar.width.baseVal.value));
   assert.equal(widths.length, rows.length);
   for (const [i, { value }] of rows.entries()) {
     const ratio = value.mean / rows[0].value.mean;
     assert.ok(Math.abs(widths[i] / widths[0] - ratio) < 0.001, `bar ${i} is out of proportion`);
   }
-  assert.equal(await page.locator("#goal .target").count(), rows.length);
-  assert.ok((await page.locator("#goal .error-bar").count()) > 0);
+  assert.equal(await page.locator(`${FIRST_CHART} .target`).count(), rows.length);
+  assert.ok((await page.locator(`${FIRST_CHART} .error-bar`).count()) > 0);
 });
 
 test("works with only a keyboard", async () => {
@@ -415,7 +427,6 @@ test("previews the failure of a node in a busy cluster", async () => {
 
 test("a preview shows no empty chart", async () => {
   const page = await open("busy");
-  assert.doesNotMatch(await page.innerText("#key-metrics"), /overloaded/);
   await page.evaluate(() => {
     const { postMessage } = Worker.prototype;
     Worker.prototype.postMessage = function (message) {

@@ -2,7 +2,6 @@ import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { test } from "node:test";
 import {
-  commonMicrosFormatter,
   formatCount,
   formatMicros,
   formatPercent,
@@ -40,11 +39,4 @@ test("trims only zeros after the decimal point", () => {
     "0.05",
   ]);
   assert.equal(formatSeconds(1.5), "1.5 s");
-});
-
-test("formats related durations in one unit", () => {
-  const format = (durations) => durations.map(commonMicrosFormatter(durations));
-  assert.deepEqual(format([447_000, 368]), ["447 ms", "0.368 ms"]);
-  assert.deepEqual(format([2_000_000, 368]), ["2000 ms", "0.368 ms"]);
-  assert.deepEqual(format([2_000_000, 50_000]), ["2.00 s", "0.0500 s"]);
 });

@@ -35,3 +35,11 @@ test("finds the outage and the P99 threshold", () => {
   assert.equal(run.errorRate(2), 0.6);
   assert.equal(run.p99Threshold, 2000);
 });
+
+test("opens on a job that causes no spike in latency", () => {
+  const content = sampleContent();
+  const [strategy] = content.result.strategies;
+  Object.assign(strategy.series, { errors: [0, 0, 0, 0], throughput: [900, 500, 100, 100] });
+  strategy.workloads = [{ name: "import", job: {} }];
+  assert.equal(new Run(content, 0).mostInterestingBucket(), 1);
+});
