@@ -93,7 +93,7 @@ const (
 	blockingSettings   = "block_timeout consumer_group"
 	splitSettings      = "split chunk_size chunk_first"
 	copySettings       = "copies copied_keys"
-	tenantSettings     = "total_size part_of share"
+	tenantSettings     = "part_of share"
 	subscriberSettings = `subscribers subscribed_patterns slow_subscribers slow_subscriber_rate resubscribe_delay
 		subscriber_timeout`
 )

@@ -16,7 +16,7 @@ var batchInfo = KindInfo{
 	Description: "multi-key operations such as MGET",
 	Settings: settings(patternSettings, rateSettings, workerSettings, commandSettings, blockingSettings,
 		splitSettings, copySettings, tenantSettings,
-		"command size order fields popularity tag_weights same_slot then_expire clump"),
+		"command size order fields popularity tag_weights same_slot then_expire clump total_size"),
 	Required: map[string]string{"size": "50"},
 	Batched:  true,
 	behavior: batchKind{},

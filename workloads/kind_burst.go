@@ -19,6 +19,7 @@ var burstInfo = KindInfo{
 	Name:        KindBurst,
 	Description: "a periodic batch job with workers, or without them a spike of independent requests",
 	Settings: settings(patternSettings, workerSettings, commandSettings, splitSettings, subscriberSettings,
+		tenantSettings,
 		"command size keys_per_command every over rate_limit from pages fields burst_tag independent_shards"),
 	Required: map[string]string{"every": `"1s"`, "size": "1000"},
 	Periodic: true,

@@ -16,7 +16,7 @@ const KindCounter Kind = "counter"
 var counterInfo = KindInfo{
 	Name:        KindCounter,
 	Description: "INCR on one key, or on a random shard of it, with optional reads of the total",
-	Settings: settings(rateSettings, workerSettings, splitSettings,
+	Settings: settings(rateSettings, workerSettings, splitSettings, tenantSettings,
 		"key slots read_rate shards spread independent_shards same_slot clump limit reject_locally"),
 	Required: map[string]string{"key": `"page:view:count"`},
 	behavior: counterKind{},

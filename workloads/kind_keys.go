@@ -9,7 +9,7 @@ var keysInfo = KindInfo{
 	Name:        KindKeys,
 	Description: "single-key operations with a configurable popularity and command mix",
 	Settings: settings(patternSettings, rateSettings, workerSettings, commandSettings, blockingSettings,
-		copySettings, tenantSettings, subscriberSettings,
+		copySettings, tenantSettings, subscriberSettings, "total_size",
 		"mix pages fields popularity weights write_popularity value_sizes sharded_keys independent_shards clump",
 		"tag_weights limit reject_locally hold_time retry_delay"),
 	behavior: keysKind{},

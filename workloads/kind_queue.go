@@ -14,7 +14,7 @@ const KindQueue Kind = "queue"
 var queueInfo = KindInfo{
 	Name:        KindQueue,
 	Description: "producers that add jobs, and consumers that block until there is one",
-	Settings: settings(patternSettings, rateSettings, blockingSettings,
+	Settings: settings(patternSettings, rateSettings, blockingSettings, tenantSettings,
 		"protocol consumers processing_time max_length popularity sharded_keys"),
 	Required:     map[string]string{"rate": `"1k/s"`},
 	HasConsumers: true,

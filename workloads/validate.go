@@ -5,7 +5,10 @@ import (
 	"fmt"
 	"math"
 	"slices"
+	"strings"
 	"time"
+
+	"hotslot/sim/slots"
 )
 
 // Limits on the number of keys per workload and per operation, determined by the
@@ -37,7 +40,7 @@ func (s Spec) checkKeys() error {
 		return errors.New("keys can have shards or copies, but not both")
 	case s.ShardedKeys > 0 && s.Shards <= 1:
 		return errors.New("sharded_keys needs more than one shard: set shards = 16, for example")
-	case s.SameSlot && s.Tags == Tags{}:
+	case s.SameSlot && s.Tags == Tags{} && !hasFixedTag(s.KeyPattern):
 		return errors.New(`same_slot needs tags: set keys = "{queue-%t}:%d" and tags = 16, for example`)
 	}
 	if len(s.KeyList) > 0 {
@@ -73,6 +76,12 @@ func (s Spec) checkKeys() error {
 		errs = append(errs, errors.New("tags can have a count or a template, but not both"))
 	}
 	return errors.Join(errs...)
+}
+
+// hasFixedTag reports whether all keys of a pattern have the same hash tag.
+func hasFixedTag(pattern string) bool {
+	tag, ok := slots.Tag(pattern)
+	return ok && !strings.Contains(tag, "%")
 }
 
 func (s Spec) checkCommands() error {

@@ -27,11 +27,11 @@ type Portion struct {
 	ResultingSize int64 `toml:"-"`
 }
 
-// The settings that a tenant does not inherit, because they identify or count its keys, and
-// those that it cannot set, because its share determines its load.
+// The settings that a tenant does not inherit, because they identify or count its keys or limit its workers,
+// and those that it cannot set, because its share determines its load.
 var (
-	tenantKeySettings  = []string{"keys", "tags", "fields", "count", "total_size", "slots", "tag_weights"}
-	tenantLoadSettings = []string{"rate", "workers", "steps", "ramp"}
+	tenantOwnSettings  = strings.Fields("key keys tags fields count total_size slots tag_weights burst_tag rate_limit")
+	tenantLoadSettings = strings.Fields("rate read_rate workers steps ramp")
 )
 
 // inheritWorkloads returns tree with each tenant's table completed by the settings that it
@@ -61,7 +61,8 @@ func (b *binder) inheritWorkload(all *value, name string) *value {
 		return own
 	}
 	v, parent := own.get("part_of"), all.get(own.table().text("part_of"))
-	switch kind := workloads.Kind(parent.table().text("kind")); {
+	kind := workloads.Kind(parent.table().text("kind"))
+	switch {
 	case parent == nil:
 		others := slices.DeleteFunc(slices.Clone(all.table().keys), func(key string) bool { return key == name })
 		b.fail(v, "unknown workload %s%s", schema.Describe(v.data), schema.Suggest(own.table().text("part_of"), others))
@@ -70,20 +71,28 @@ func (b *binder) inheritWorkload(all *value, name string) *value {
 		b.fail(v, "%s is itself a tenant. Name the workload that holds the total traffic", schema.Describe(v.data))
 		return nil
 	case kind.IsValid() && !kind.Accepts("part_of"):
-		b.fail(v, `%s is of kind %q. Only a workload of kind "%s" can have tenants`,
-			schema.Describe(v.data), kind, strings.Join(workloadKinds("part_of"), `" or "`))
+		b.fail(v, "%s takes its keys from a file, so it cannot have tenants. Give this workload a kind and a rate",
+			schema.Describe(v.data))
 		return nil
 	}
 	b.require(own, "share", `"25%"`)
-	b.require(own, "keys", `"{acme}:%d"`)
-	for _, key := range tenantLoadSettings {
+	if parent.has("key") {
+		b.require(own, "key", `"acme:count"`)
+	} else {
+		b.require(own, "keys", `"{acme}:%d"`)
+	}
+	loadSettings := tenantLoadSettings
+	if kind.Info().Periodic { // The workers of a job only share its load.
+		loadSettings = []string{"size"}
+	}
+	for _, key := range loadSettings {
 		b.failIf(own.has(key), own.at(key),
 			"the tenant's share already determines its load. Remove %s, or remove part_of and share", key)
 	}
 	if b.hasErrors(own) {
 		return nil
 	}
-	inherited := parent.filter(func(key string) bool { return !slices.Contains(tenantKeySettings, key) })
+	inherited := parent.filter(func(key string) bool { return !slices.Contains(tenantOwnSettings, key) })
 	return own.with(merge(inherited, own).data)
 }
 
@@ -224,12 +233,16 @@ func (b *binder) splitOffTenants(all *value, whole *Workload, s *Settings) {
 		b.failIf(share >= 1 && !b.hasErrors(t), t.at("share"),
 			"the tenants of %s have %.4g%% of its traffic. Their shares must add up to less than 100%%",
 			whole.Name, 100*share)
-		w.Spec = w.Scale(w.Fraction)
+		isOwn := func(key string) bool { return t.get(key) != all.get(whole.Name).get(key) }
+		const undivided = "%s is missing. Divide the %[1]s between this tenant and %s"
+		b.failIf(w.Consumers > 0 && !isOwn("consumers"), t, undivided, "consumers", whole.Name)
+		b.failIf(w.Workers > 0 && w.Kind.Info().Periodic && !isOwn("workers"), t, undivided, "workers", whole.Name)
+		w.keepShare(w.Fraction)
 		if !t.has("count") && !t.has("total_size") && w.KeyList == nil &&
 			strings.Contains(patternVerbs(w.KeyPattern), "d") {
 			w.Count, w.TotalSize = max(1, int(float64(count)*w.Fraction)), int64(float64(size)*w.Fraction)
 		}
-		if whole.KeyList != nil {
+		if whole.KeyList != nil || count <= 1 { // The tenant's keys are additional ones.
 			continue
 		}
 		taken := w.Count
@@ -244,8 +257,15 @@ func (b *binder) splitOffTenants(all *value, whole *Workload, s *Settings) {
 		whole.Count = max(1, whole.Count)
 	}
 	if share > 0 && share < 1 {
-		whole.Spec = whole.Scale(1 - share)
+		whole.keepShare(1 - share)
 	}
+}
+
+// keepShare reduces the load of w to a fraction. A rate limit belongs to the workers of w, and so stays.
+func (w *Workload) keepShare(fraction float64) {
+	limit := w.RateLimit
+	w.Spec = w.Scale(fraction)
+	w.RateLimit = limit
 }
 
 // HasTenants reports whether part of the named workload's load has been split off into

@@ -37,6 +37,38 @@ func TestTenants(t *testing.T) {
 	}
 }
 
+const job = "kind = 'burst'\nkeys = 'r:%d'\ncount = 800\nsize = 400\nevery = '1s'\nworkers = 8\nrate_limit = '4k/s'\n"
+
+func TestTenantOfEachKind(t *testing.T) {
+	type load struct {
+		rate, readRate, rateLimit float64
+		size, workers, consumers  int
+	}
+	const queue = "kind = 'queue'\nkeys = 'jobs'\nrate = '400/s'\nconsumers = 20\n"
+	for _, tt := range []struct {
+		whole, tenant string
+		rest, own     load
+	}{
+		{"kind = 'counter'\nkey = 'views'\nrate = '400/s'\nread_rate = '40/s'\n", "key = 'acme:views'",
+			load{rate: 300, readRate: 30}, load{rate: 100, readRate: 10}},
+		{"kind = 'batch'\nkeys = '{t%t}:%d'\ntags = 5\ncount = 800\nsize = 10\nsame_slot = true\nrate = '400/s'\n",
+			"keys = '{acme}:%d'", load{rate: 300, size: 10}, load{rate: 100, size: 10}},
+		{job, "keys = '{acme}:%d'\nworkers = 5\nrate_limit = '500/s'",
+			load{rateLimit: 4000, size: 300, workers: 8}, load{rateLimit: 500, size: 100, workers: 5}},
+		{job, "keys = '{acme}:%d'\nworkers = 2",
+			load{rateLimit: 4000, size: 300, workers: 8}, load{size: 100, workers: 2}},
+		{queue, "keys = 'acme:jobs'\nconsumers = 5", load{rate: 300, consumers: 20}, load{rate: 100, consumers: 5}},
+	} {
+		s := lastSettings(t, "[workload.app]\n"+tt.whole+"[workload.acme]\npart_of = 'app'\nshare = 0.25\n"+tt.tenant)
+		for i, want := range []load{tt.rest, tt.own} {
+			w := &s.Workloads[i]
+			if got := (load{w.Rate, w.ReadRate, w.RateLimit, w.Size, w.Workers, w.Consumers}); got != want {
+				t.Errorf("%s of kind %s has %+v, want %+v", w.Name, w.Kind, got, want)
+			}
+		}
+	}
+}
+
 func TestTenantErrors(t *testing.T) {
 	const app, acme = appWorkload + "total_size = '1GB'\n", acmeTenant + "share = '60%'\n"
 	checkSingleErrors(t, map[string]string{
@@ -57,6 +89,9 @@ func TestTenantErrors(t *testing.T) {
 		app + "[workload.b]\npart_of = 'app'\nshare = 0.1\nkeys = 'app:%d'":       "same keys",
 		app + acme + "[workload.b]\npart_of = 'app'\nshare = 0.5\nkeys = 'b:%d'":  "110% of its traffic",
 		app + acme + "[workload.b]\npart_of = 'acme'\nshare = 0.1\nkeys = 'b:%d'": "itself a tenant",
-		"[workload.app]\nkind = 'counter'\nkey = 'k'\nrate = '1/s'\n" + acme:      `kind "keys" or "batch"`,
+		"[workload.app]\nkind = 'counter'\nkey = 'k'\nrate = '1/s'\n" + acme:      "key is missing",
+		"[workload.app]\n" + job + acme + "workers = 1\nsize = 5":                 "share already determines",
+		"[workload.app]\n" + job + acme:                                           "workers is missing",
+		"[workload.app]\npreset = 'sidekiq'\nrate = '1/s'\n" + acme:               "consumers is missing",
 	})
 }

@@ -74,7 +74,8 @@ func workloadKnobs(s *scenario.Settings, w *scenario.Workload) (all []result.Kno
 			High:        high,
 		})
 	}
-	independent := len(s.Workloads) > 1 && w.PartOf == "" && !s.HasTenants(w.Name)
+	isShare := w.PartOf != "" || s.HasTenants(w.Name)
+	independent := len(s.Workloads) > 1 && !isShare
 	if w.Rate > 0 && w.Kind.Accepts("rate") && independent { // the report already has a slider for total traffic
 		number("rate", "Rate of "+w.Name, "", w.Rate, w.Rate/10, 4*w.Rate)
 		all[len(all)-1].Unit = "/s"
@@ -86,7 +87,7 @@ func workloadKnobs(s *scenario.Settings, w *scenario.Workload) (all []result.Kno
 	case w.Kind == workloads.KindCounter:
 		number("shards", "Keys to split "+w.Key+" across", "split "+w.Key+" across %s keys",
 			float64(w.Shards), 1, 64)
-	case w.Kind.Accepts("size"):
+	case w.Kind.Accepts("size") && (w.Kind.Info().Batched || !isShare):
 		number("size", "Batch size of "+w.Name, "request %s keys per batch in "+w.Name, float64(w.Size), 1,
 			4*float64(w.Size))
 	case w.Kind.Info().HasConsumers:

@@ -98,7 +98,7 @@ func (t Trial) AtLightLoad() Trial {
 	load := min(t.factor, RoundLoad(t.factor*rate/t.workRate()))
 	for _, w := range written.Workloads { // A queue without jobs would not show that it is disrupted.
 		path := patch.Workload(w.Name).Join("rate")
-		if w.Consumers > 0 && w.Rate*load < jobs && t.states(path) {
+		if w.Consumers > 0 && w.Rate*load < jobs && t.states(path) && !written.HasTenants(w.Name) {
 			raised := min(jobs, w.Rate*t.factor) / load / written.LoadFactor()
 			t = t.With(patch.Set(path, patch.Rate(decimals(raised, 6))))
 		}
