@@ -10,6 +10,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"hotslot/internal/metric"
+	"hotslot/internal/patch"
 	"hotslot/internal/run/diagnosis"
 	"hotslot/internal/scenario"
 	"hotslot/internal/scenario/catalog"
@@ -91,8 +92,9 @@ func moreNote(topic string, total int, example string) section {
 	}
 }
 
+func nameAlone(name string) []string { return []string{name} }
+
 func topics() []topic {
-	nameAlone := func(name string) []string { return []string{name} }
 	wholeRow := func(row []string) []string { return row }
 	return []topic{
 		{"settings", "Scenario settings", listSettings, ""},
@@ -110,7 +112,7 @@ func topics() []topic {
 			rowsOf(scenario.Kinds, func(k scenario.KindInfo) []string {
 				return []string{string(k.Name), k.Description}
 			}), ""},
-		{"libraries", "Client libraries", rowsOf(scenario.Libraries, nameAlone), ""},
+		{"libraries", "Client libraries, or the defaults of one", listLibraries, ""},
 		{"workloads", "Kinds of workload", rowsOf(workloads.Kinds, func(k workloads.KindInfo) []string {
 			return []string{string(k.Name), k.Description}
 		}), ""},
@@ -175,6 +177,7 @@ Add --all to see everything, or a keyword to search the whole list.
 You can search the settings by table, by name, or by their name in redis.conf.`,
 		Example: `  simulate list scenarios
   simulate list metrics --all
+  simulate list libraries lettuce
   simulate list settings client.cache
   simulate list settings cluster-node-timeout`,
 		Args: argsBetween(0, 2),
@@ -263,6 +266,22 @@ func listScenarios(sel selection) (sections []section, _ error) {
 		sections = append(sections, others, moreNote("scenarios", len(names), "lessons"))
 	}
 	return sections, nil
+}
+
+// listLibraries lists the client libraries or, if the keyword names one, the settings that it implies.
+func listLibraries(sel selection) ([]section, error) {
+	release, defaults := scenario.LibraryDefaults(sel.keyword)
+	if release == "" {
+		return rowsOf(scenario.Libraries, nameAlone)(sel)
+	}
+	s := section{title: "Defaults of " + release}
+	for _, c := range defaults {
+		s.rows = append(s.rows, []string{string(c.Path), patch.Literal(c.Value), scenario.Lookup(c.Path).Summary()})
+	}
+	library, _, _ := strings.Cut(release, "@")
+	note := "For the other settings, run: simulate list settings client\nReleases: " +
+		strings.Join(scenario.LibraryReleases(library), ", ") + "\n"
+	return []section{s, {note: note}}, nil
 }
 
 const enhancedIONote = `GETs/s ranges from no gain from enhanced I/O to the provider's figure for its newest version.

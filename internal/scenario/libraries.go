@@ -5,6 +5,8 @@ import (
 	"slices"
 	"strings"
 	"sync"
+
+	"hotslot/internal/patch"
 )
 
 //go:embed libraries.txt
@@ -70,6 +72,12 @@ func libraryRelease(name string) string {
 		}
 	}
 	return ""
+}
+
+// LibraryDefaults returns the release that models the named library, and the client settings that it implies. It
+// returns no settings if the library is unknown.
+func LibraryDefaults(name string) (release string, settings patch.Patch) {
+	return libraryRelease(name), libraryProfile(name).leaves().Under("client")
 }
 
 // libraryProfile returns the settings of the named library, or nil if it is unknown.

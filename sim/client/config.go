@@ -21,7 +21,7 @@ type Config struct {
 	Deadline       time.Duration    `toml:"deadline" bare:"ms" about:"time limit for a whole operation, including retries; 0 means no limit"`
 	MaxRedirects   int              `toml:"max_redirects" default:"5" range:"0 to 100" about:"maximum MOVED and ASK redirections that a command follows before it fails"`
 	OnMoved        OnMoved          `toml:"on_moved" default:"update-slot" choices:"update-slot, update-shard, refresh, ignore" about:"what a MOVED reply updates in the slot map: that slot, all slots of a shard that failed over, the whole map, or nothing"`
-	RefreshOnAsk   bool             `toml:"refresh_on_ask" about:"reload the slot map after an ASK redirection"`
+	RefreshOnAsk   bool             `toml:"refresh_on_ask" about:"reload the slot map after an ASK redirection; short for that entry of refresh_on"`
 	KnownNodesOnly bool             `toml:"known_nodes_only" toml-proxy:"-" about:"a command that is redirected to a node without slots in the slot map uses up retries until a reload lists that node"`
 	Asking         Asking           `toml:"asking" default:"each" choices:"each, once, never" about:"after ASK, send ASKING before each command, only before the first of those redirected together, or never"`
 	InitialSlotMap string           `toml:"initial_slot_map" default:"current" about:"slot map that clients start with: \"current\", \"shifted\" (every slot is wrong) or \"primaries:N\" (the layout for N primaries)"`
@@ -49,8 +49,8 @@ type Config struct {
 	ReconnectTick         time.Duration    `toml:"reconnect_tick" toml-proxy:"-" range:"0 or 10us to 1h" about:"if set, waiting clients reconnect in the background on a timer with this resolution, and replica reads avoid the node"`
 	CloseStaleConnections bool             `toml:"close_stale_connections" about:"after a slot map reload, close connections to removed or disconnected nodes; their commands fail with CONNECTION"`
 
-	RefreshOn          RefreshTriggers `toml:"refresh_on" about:"errors that trigger a slot map reload, such as { MOVED = \"every 10th\", TIMEOUT = \"every 2nd of a command\" }"`
-	RefreshOnError     bool            `toml:"refresh_on_error" default:"true" about:"reload the slot map after a broken connection, a timeout or CLUSTERDOWN"`
+	RefreshOn          RefreshTriggers `toml:"refresh_on" about:"errors that trigger a slot map reload, such as { MOVED = \"0s\", TIMEOUT = \"every 2nd of a command\" }; Lettuce's adaptive refresh"`
+	RefreshOnError     bool            `toml:"refresh_on_error" default:"true" about:"reload the slot map after a broken connection, a timeout or CLUSTERDOWN; short for those three entries of refresh_on"`
 	RefreshMinInterval time.Duration   `toml:"refresh_min_interval" default:"100ms" about:"minimum time between error-triggered slot map reloads; a reload requested sooner is delayed"`
 	RefreshDropsEarly  bool            `toml:"refresh_drops_early" toml-proxy:"-" about:"drop reloads requested within refresh_min_interval instead of delaying them; periodic reloads then run independently"`
 	RefreshInterval    time.Duration   `toml:"refresh_interval" range:"0 or 1ms to 876000h" about:"reload the slot map whenever it reaches this age; 0 disables periodic reloads"`

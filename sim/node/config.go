@@ -75,7 +75,7 @@ type PubSubLimit = pubsub.Limit
 
 // Persistence holds the settings for RDB snapshots and the append-only file.
 type Persistence struct {
-	Save              string           `toml:"save" also:"rdb, bgsave" directive:"save" about:"snapshot rule as seconds and changes, such as \"60 10000\"; the previous snapshot is at a random time before the run"`
+	Save              string           `toml:"save" also:"rdb, bgsave" directive:"save" about:"snapshots: a rule as seconds and changes, such as \"60 10000\"; the previous snapshot is at a random time before the run"`
 	AppendOnly        bool             `toml:"appendonly" common:"true" also:"aof" directive:"appendonly" about:"log writes to the append-only file (AOF) before replying"`
 	AppendFsync       string           `toml:"appendfsync" default:"everysec" choices:"always, everysec, no" directive:"appendfsync" about:"when the AOF is synced to disk: before each reply, every second in the background, or when the kernel decides"`
 	NoFsyncOnRewrite  bool             `toml:"no_appendfsync_on_rewrite" directive:"no-appendfsync-on-rewrite" about:"do not sync the AOF while a snapshot is being written"`
