@@ -168,7 +168,7 @@ func adviseOn(ctx context.Context, e *evidence.Evidence) (*result.Advice, []*sce
 		}
 		return scenario.Parse("imported.toml", []byte(draft.String()+"\n"+pasted), o)
 	}
-	imported, err := read("now", "")
+	imported, err := read("baseline", "")
 	if err != nil {
 		return nil, nil, err
 	}
@@ -178,7 +178,7 @@ func adviseOn(ctx context.Context, e *evidence.Evidence) (*result.Advice, []*sce
 		return nil, nil, err
 	}
 	load = beyondLimit * float64(most.Factor[1])
-	if imported, err = read("now", ""); err != nil {
+	if imported, err = read("baseline", ""); err != nil {
 		return nil, nil, err
 	}
 	a, err := advice.Find(ctx, l, imported)

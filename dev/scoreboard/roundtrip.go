@@ -129,7 +129,7 @@ func (c *Case) roundTrip(ctx context.Context, keep func() bool) (before, after *
 		}
 	}
 	s, err := scenario.Parse("imported.toml", []byte(draft.String()),
-		scenario.Options{Strategies: []string{"now"}, Set: []string{"seeds=1", "slo=" + quote.TOML(slo)}})
+		scenario.Options{Strategies: []string{"baseline"}, Set: []string{"seeds=1", "slo=" + quote.TOML(slo)}})
 	if err != nil {
 		return nil, nil, err
 	}

@@ -37,7 +37,7 @@ func TestImport(t *testing.T) {
 			t.Errorf("%s: status %d\n%s%s", tt.folder, got.status, got.out, got.err)
 			continue
 		}
-		s, err := scenario.Read(file, scenario.Options{Strategies: []string{"now"}, Set: []string{tt.change}})
+		s, err := scenario.Read(file, scenario.Options{Strategies: []string{"baseline"}, Set: []string{tt.change}})
 		if err != nil {
 			t.Fatal(err)
 		}

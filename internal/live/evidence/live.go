@@ -181,7 +181,11 @@ func (s *session) sleep(d time.Duration) {
 
 // noteFailure records err, if any, as a note.
 func (s *session) noteFailure(err error) {
-	if err != nil && s.ctx.Err() == nil {
+	switch e, _ := errors.AsType[*NodeError](err); {
+	case err == nil || s.ctx.Err() != nil:
+	case e != nil && e.Command == "CLUSTER SLOT-STATS" && errorCode(err) == "ERR":
+		s.evidence.AddNote("the servers do not measure CPU time per slot; to see it, %s", EnableSlotStats)
+	default:
 		s.evidence.AddNote("%v; continuing without this data", err)
 	}
 }

@@ -405,6 +405,18 @@ func TestReadLiveLeavesOtherHotKeySessionsAlone(t *testing.T) {
 	}
 }
 
+func TestReadLiveSaysHowToEnableSlotStats(t *testing.T) {
+	addr := fakeServer(t, nil, cannedReplies(map[string]string{
+		"CLUSTER NODES":      bulk(dumps.NodesLine("1", "192.0.2.1:6379", "myself,master", "connected 0-16383")),
+		"INFO":               bulk("redis_version:8.8.0\r\nrun_id:1\r\ntcp_port:6379\r\n"),
+		"CLUSTER SLOT-STATS": "-ERR Unrecognized sort metric for ORDERBY.\r\n",
+	}))
+	e, _, err := importLive(t, "redis://"+addr, evidence.LiveOptions{})
+	if err != nil || len(e.Notes) != 1 || !strings.Contains(e.Notes[0], "cluster-slot-stats-enabled") {
+		t.Errorf("got %v and the notes %q", err, e.Notes)
+	}
+}
+
 func TestReadLiveReconnectsAfterIdleTimeout(t *testing.T) {
 	infos := 0
 	addr := fakeServer(t, nil, func(command string) string {

@@ -142,7 +142,7 @@ func (d *Draft) String() string {
 	for _, w := range d.Workloads {
 		d.writeWorkload(p, w)
 	}
-	p.startTable(patch.Key("strategy", "now"))
+	p.startTable(patch.Key("strategy", "baseline"))
 	p.writeBasis(d.summarize())
 	return patch.TOML(p.tables...)
 }
@@ -455,9 +455,9 @@ func (d *Draft) costOf(usec float64) patch.Micros {
 	return micros(usec)
 }
 
-// Scenario loads the strategy "now". An error means that the importer has a bug.
+// Scenario loads the strategy "baseline". An error means that the importer has a bug.
 func (d *Draft) Scenario() (*scenario.Scenario, error) {
-	s, err := scenario.Parse("imported.toml", []byte(d.String()), scenario.Options{Strategies: []string{"now"}})
+	s, err := scenario.Parse("imported.toml", []byte(d.String()), scenario.Options{Strategies: []string{"baseline"}})
 	if err != nil {
 		return nil, fmt.Errorf("internal error: the generated scenario is invalid: %w", err)
 	}

@@ -114,7 +114,7 @@ func utilization(t *testing.T, text string, load float64) (all []float64) {
 			w.Calls[name] *= load
 		}
 	}
-	s, err := scenario.Parse("x", []byte(d.String()), scenario.Options{Strategies: []string{"now"}})
+	s, err := scenario.Parse("x", []byte(d.String()), scenario.Options{Strategies: []string{"baseline"}})
 	if err != nil {
 		t.Fatal(err)
 	}

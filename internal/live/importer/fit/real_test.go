@@ -52,7 +52,7 @@ var realDrafts = map[string]*importer.Draft{}
 func (r *Report) load(t *testing.T, set ...string) *scenario.Scenario {
 	t.Helper()
 	s, err := scenario.Parse("imported.toml", []byte(r.draft.String()),
-		scenario.Options{Set: append(set, "seeds=1"), Strategies: []string{"now"}})
+		scenario.Options{Set: append(set, "seeds=1"), Strategies: []string{"baseline"}})
 	if err != nil {
 		t.Fatal(err)
 	}
