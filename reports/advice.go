@@ -13,60 +13,62 @@ import (
 	"hotslot/result"
 )
 
-// maxOptions is the number of options that a report without details shows.
-const maxOptions = 6
-
 // maxRanges is the number of slot ranges that a recommendation lists.
 const maxRanges = 30
 
 const interruptedSearch = "The search was interrupted, so some options may not have been tried."
 
-// Advice returns the report on a: the problem, the recommendations, the table of the first options, and the
-// settings to paste. With details, it describes every option and the experiments behind the answer.
+// Advice returns the report on a: the problem, the recommendations, their table, and the code to paste. With details,
+// it describes every option and the experiments behind the answer.
 func Advice(a *result.Advice, withDetails bool) *doc.Document {
 	a = result.Rounded(a)
-	r := a.Result
-	rows := []*result.Strategy{&r.Strategies[0]}
-	var alternatives []*result.Strategy
-	for i, m := range a.Mitigations {
-		// Readers want to know why an option that would have led is not recommended.
-		if withDetails || m.Recommended || i < maxOptions || r.Strategy(m.Name).IsRefuted() {
-			rows = append(rows, r.Strategy(m.Name))
-		}
-		if !m.Recommended && i < maxOptions && !r.Strategies[0].SLO.IsMet() {
-			alternatives = append(alternatives, r.Strategy(m.Name))
-		}
+	shown := a
+	if !withDetails {
+		shown = withoutRejected(a)
 	}
+	r := shown.Result
 	d := Result(r, false)
 	d.Blocks = []doc.Block{
 		{Lines: adviceProblemLines(a, withDetails)}, {Lines: recommendationLines(a)}, {Lines: disallowedLines(a)},
-		{Lines: adviceSLOLines(a)}, {Table: strategies(r, rows)},
+		{Lines: adviceSLOLines(shown)}, {Table: strategies(r, r.Ordered())},
 	}
 	if withDetails {
 		d.Add(adviceDetails(a)...)
 		return d
 	}
 	// The reason why an option misses is left to the details, but not that its numbers are incomplete.
-	noted := slices.DeleteFunc(slices.Clone(rows), func(s *result.Strategy) bool {
-		return s != rows[0] && s.SLO.NeededS == 0
+	noted := slices.DeleteFunc(r.Ordered(), func(s *result.Strategy) bool {
+		return s != &r.Strategies[0] && s.SLO.NeededS == 0
 	})
-	d.Add(doc.Block{Lines: append(noteLines(r, noted), headroomLines(alternatives)...)})
+	d.Add(doc.Block{Lines: noteLines(r, noted)})
 	for _, m := range a.Mitigations {
-		if m.Recommended && m.Settings != "" && !isDrastic(a, m) {
-			d.Add(doc.Block{Code: m.Settings, Language: "toml"})
+		if m.Recommended && !isDrastic(a, m) {
+			d.Add(codeBlocks(a.Provider, m)...)
 		}
 	}
-	if len(a.Mitigations)+len(a.RuledOut)+len(a.NotTried) > 1 {
-		more := []string{"the " + text.Plural(len(a.Mitigations), "option") + " tried"}
-		if len(a.RuledOut) > 0 {
-			more = append(more, fmt.Sprintf("%d that a workload's purpose rules out", len(a.RuledOut)))
-		}
-		if len(a.NotTried) > 0 {
-			more = append(more, text.Plural(len(a.NotTried), "setting")+" not tried")
-		}
-		d.Add(doc.Paragraph("", "Add --details to see "+text.List(more)+"."))
+	if len(a.Mitigations)+len(a.RuledOut)+len(a.NotTried) > len(shown.Mitigations) {
+		d.Add(doc.Paragraph("", "Add --details to see the options that were rejected or not tried."))
 	}
 	return d
+}
+
+// withoutRejected returns a with only the recommended options and the runner-up. Unless there is a solution, it also
+// keeps the options that a longer run might show to be one.
+func withoutRejected(a *result.Advice) *result.Advice {
+	short, r := *a, *a.Result
+	short.Result, short.Mitigations = &r, nil
+	r.Strategies, r.Order = []result.Strategy{r.Strategies[0]}, []string{r.Strategies[0].Name}
+	lead := a.Result.Lead()
+	for _, m := range a.Mitigations {
+		s := a.Result.Strategy(m.Name)
+		isRunnerUp := r.Decision != nil && r.Decision.RunnerUp == m.Name
+		isOpen := s.SLO.NeededS > 0 && s.SLO.Verdict == result.Inconclusive && (lead == nil || !lead.SLO.IsMet())
+		if m.Recommended || isRunnerUp || isOpen {
+			short.Mitigations = append(short.Mitigations, m)
+			r.Strategies, r.Order = append(r.Strategies, *s), append(r.Order, m.Name)
+		}
+	}
+	return &short
 }
 
 // adviceDetails returns every option with its settings, and the details of the runs.
@@ -84,10 +86,8 @@ func adviceDetails(a *result.Advice) []doc.Block {
 	}
 	all := []doc.Block{notes}
 	for _, m := range a.Mitigations {
-		all = append(
-			all,
-			doc.Block{Lines: []doc.Line{line("OPTION", optionSummary(a, m))}, Code: m.Settings, Language: "toml"},
-		)
+		all = append(all, doc.Block{Lines: []doc.Line{line("OPTION", optionSummary(a, m))}})
+		all = append(all, codeBlocks(a.Provider, m)...)
 	}
 	for _, b := range details(a.Result) {
 		b.Folded = true
@@ -133,8 +133,8 @@ func recommendationLines(a *result.Advice) (lines []doc.Line) {
 			lines = append(lines, doc.Line{})
 		}
 		lines = append(lines, action)
-		if how := HowTo(a.Provider, m); how != "" {
-			lines = append(lines, line("", how))
+		for _, procedure := range m.Procedures {
+			lines = append(lines, line("", "On "+a.Provider+", this "+procedure+"."))
 		}
 		if moves := describeMoves(m.Moves, maxRanges); moves != "" {
 			lines = append(lines, line("", moves))
@@ -188,35 +188,6 @@ func disallowedLines(a *result.Advice) []doc.Line {
 		return nil
 	}
 	return []doc.Line{line("RULED OUT", "Not possible on "+a.Provider+": "+strings.Join(a.Disallowed, "; ")+".")}
-}
-
-// HowTo returns the changes of m in the terms of the client library and of the servers, or "" if it has none. The
-// provider is empty for a self-hosted cluster.
-func HowTo(provider string, m result.Mitigation) string {
-	var sentences []string
-	if len(m.Options) > 0 {
-		sentences = append(sentences, "In "+m.Library+": "+strings.Join(m.Options, "; "))
-	}
-	for _, procedure := range m.Procedures {
-		sentences = append(sentences, "On "+provider+", this "+procedure)
-	}
-	isForSentinel := func(directive string) bool { return strings.HasPrefix(directive, "sentinel ") }
-	files := []string{"redis.conf", "sentinel.conf"}
-	if provider != "" {
-		files = []string{"the " + provider + " parameters"}
-	}
-	for _, file := range files {
-		lines := slices.DeleteFunc(slices.Clone(m.Directives), func(directive string) bool {
-			return isForSentinel(directive) != (file == "sentinel.conf")
-		})
-		if len(lines) > 0 {
-			sentences = append(sentences, "In "+file+": "+strings.Join(lines, "; "))
-		}
-	}
-	if len(m.Procedures) > 0 && len(m.Directives) == 0 { // It ends in prose, and not in code to copy.
-		return strings.Join(sentences, ". ") + "."
-	}
-	return strings.Join(sentences, ". ")
 }
 
 // adviceConclusion is like [Conclusion] for the options of a.
@@ -309,8 +280,8 @@ func withCaveats(clause string, caveats []string) string {
 func optionSummary(a *result.Advice, m result.Mitigation) string {
 	s := a.Result.Strategy(m.Name)
 	msg := m.Name + ": " + sentence(instruction(m.Changes))
-	if how := HowTo(a.Provider, m); how != "" {
-		msg += " " + strings.TrimSuffix(how, ".") + "."
+	for _, procedure := range m.Procedures {
+		msg += " On " + a.Provider + ", this " + procedure + "."
 	}
 	if moves := describeMoves(m.Moves, math.MaxInt); moves != "" {
 		msg += " " + moves

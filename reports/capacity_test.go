@@ -57,7 +57,7 @@ func TestLimitList(t *testing.T) {
 		t.Errorf("limitList = %q, want %q", got, want)
 	}
 	c.Strategies[0].Limit.SLO = overload
-	want += "; by default, also keeping up with the load"
+	want += ". Also required by default: keeping up with the load"
 	if got := limitList(c); got != want {
 		t.Errorf("with a default as the bottleneck, limitList = %q, want %q", got, want)
 	}

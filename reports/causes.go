@@ -154,7 +154,7 @@ func DescribeRemoval(a *result.Advice, s *result.Suspect) string {
 	var changes []string
 	for _, c := range s.Settings {
 		if c.To == "" {
-			changes = append(changes, "with "+string(c.Path)+" at its default")
+			changes = append(changes, "without "+string(c.Path)+" ("+c.About+")")
 		} else {
 			changes = append(changes, "with "+string(c.Path)+" = "+c.To)
 		}
@@ -175,15 +175,11 @@ func DescribeRemoval(a *result.Advice, s *result.Suspect) string {
 
 // describeExperiment says what becomes of the missed objective without s.
 func describeExperiment(a *result.Advice, s *result.Suspect) string {
-	msg := fmt.Sprintf(
-		"%s, the %s would be %s instead of %s.",
-		text.Capitalize(
-			DescribeRemoval(a, s),
-		),
-		a.Symptom.Name,
-		FormatMeasurement(s.Value),
-		FormatMeasurement(*a.Symptom),
-	)
+	value := FormatMeasurement(s.Value)
+	if !a.Symptom.Never {
+		value += " instead of " + FormatMeasurement(*a.Symptom)
+	}
+	msg := fmt.Sprintf("%s, the %s would be %s.", text.Capitalize(DescribeRemoval(a, s)), a.Symptom.Name, value)
 	for _, c := range s.Settings {
 		if c.LackedBy != "" && c.LackedBy == a.Provider {
 			return msg + " " + a.Provider + " does not let you change this."

@@ -308,7 +308,7 @@ func describeReason(group []*result.Strategy) string {
 	first := group[0].Problem()
 	msg := describeDiagnostic(group[0], first)
 	if slices.ContainsFunc(group, func(s *result.Strategy) bool { return describeDiagnostic(s, s.Problem()) != msg }) {
-		msg = first.Title + ". With " + group[0].Name + ", " + msg
+		msg = "the problem is " + first.Title + ". With " + group[0].Name + ", " + msg
 	}
 	for _, c := range first.Settings {
 		lacks := func(s *result.Strategy) bool {

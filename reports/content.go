@@ -3,6 +3,7 @@ package reports
 import (
 	"math"
 	"slices"
+	"strings"
 
 	"hotslot/internal/metric"
 	"hotslot/internal/text"
@@ -165,7 +166,8 @@ func NewAdviceContent(a *result.Advice) *Content {
 	c.Closing = pageLines(append(recommendationLines(a), adviceSLOLines(a)...))
 	for _, m := range a.Mitigations {
 		if r.Strategy(m.Name) != nil {
-			c.Recommendations = append(c.Recommendations, Recommendation{optionSummary(a, m), m.Settings})
+			summary := strings.TrimSpace(optionSummary(a, m) + " " + HowTo(a.Provider, m))
+			c.Recommendations = append(c.Recommendations, Recommendation{summary, m.Settings})
 		}
 	}
 	if a.Partial {

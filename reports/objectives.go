@@ -100,7 +100,7 @@ func describeSLO(stated, defaults []string) string {
 	case stated == nil:
 		msg = "none stated; by default, " + text.List(defaults)
 	case defaults != nil:
-		msg += "; by default, also " + text.List(defaults)
+		msg += ". Also required by default: " + text.List(defaults)
 	}
 	return msg
 }

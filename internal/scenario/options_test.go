@@ -48,7 +48,8 @@ func TestLibraryOption(t *testing.T) {
 		{"go-redis", "client.read_from=replica; workload.w.read_from=any", "RouteRandomly: true"},
 		{"go-redis", "client.read_from=az-affinity", ""},
 		{"go-redis", "client.refresh_on.TIMEOUT=0s",
-			"call ReloadState(ctx) after a connection error, a timeout or CLUSTERDOWN, in a hook added with OnNewNode"},
+			"// call ReloadState(ctx) after a connection error, a timeout or CLUSTERDOWN, " +
+				"in a hook added with OnNewNode"},
 		{"go-redis", "client.refresh_on.MOVED=never", ""},
 		{"go-redis", "client.pool.connect_retries=0", "DialerRetries: 1"},
 		{"go-redis@9.7.3", "client.pool.connect_retries=2", ""},
@@ -104,7 +105,7 @@ func TestOptionsOfSeveralBuilders(t *testing.T) {
 				".dynamicRefreshSources(false)",
 			"ClusterClientOptions.builder().nodeFilter(node -> !node.is(FAIL) && !node.is(EVENTUAL_FAIL))" +
 				".disconnectedBehavior(REJECT_COMMANDS)",
-			"use 2 of the nodes as seeds",
+			"// use 2 of the nodes as seeds",
 		},
 		"jedis; client.timeout=1s; client.deadline=3s; client.pool.connect_timeout=1s; client.refresh_interval=9s": {
 			"DefaultJedisClientConfig.builder().socketTimeoutMillis(1000).connectionTimeoutMillis(1000)",
@@ -219,7 +220,8 @@ func TestLibrariesPage(t *testing.T) {
 
 This page shows how to apply a [client setting](settings.md#client) in each library that has a profile. Advice uses
 the same table to state a fix in the terms of the scenario's library. If a setting or a value is not listed, the
-library has no option for it. An older release lists only what differs from the newer one.
+library has no option for it. An older release lists only what differs from the newer one. To see the default
+values of a library, run "simulate list libraries NAME".
 
 Words in capitals, such as MILLISECONDS, stand for the setting's value. REPEATS is one limit on retries and
 redirections together, and ATTEMPTS also counts the first attempt. If several rows match, one for your deployment takes

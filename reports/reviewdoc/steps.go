@@ -70,7 +70,7 @@ func (v *review) transitionLines() (b doc.Block) {
 		}
 		add(m.NeedsDowntime || m.Kind == result.NewClusterStep, "needs downtime")
 		add(m.IsRefused, "not possible on "+m.provider)
-		add(len(m.Options) > 0, "in "+m.Library+": "+strings.Join(m.Options, "; "))
+		add(len(m.Options) > 0, "in "+m.Library+": "+reports.Inline(m.Options))
 		add(len(m.Lacking) > 0, m.Library+" has no option for "+text.List(m.Lacking))
 		if r := m.Resharding; r != nil && r.Sample != nil {
 			add(true, "an estimated "+estimatedTime(r.Sample))
@@ -141,11 +141,8 @@ func (m move) action() string {
 
 // instructions returns the options, directives and commands that carry out the step.
 func (m move) instructions() string {
-	how := reports.HowTo(
-		m.provider,
-		result.Mitigation{Library: m.Library, Options: m.Options, Directives: m.Directives},
-	)
-	all := []string{ifSet("%s.", strings.TrimSuffix(how, "."))}
+	changes := result.Mitigation{Library: m.Library, Options: m.Options, Directives: m.Directives}
+	all := []string{reports.HowTo(m.provider, changes)}
 	if len(m.Lacking) > 0 {
 		all = append(all, fmt.Sprintf("There is no option in %s for %s.", m.Library, text.List(m.Lacking)))
 	}

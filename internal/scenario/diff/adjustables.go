@@ -118,7 +118,7 @@ var (
 	givesUpSooner = caveat("commands fail after fewer attempts")
 	moreQueries   = tradeOff("the nodes answer more topology queries")
 	noticesLater  = tradeOff("clients notice a failover or a new replica later")
-	detectsSooner = caveat("a stall longer than that timeout causes a false failover")
+	detectsSooner = caveat("a stall longer than the failure timeout causes a false failover")
 	detectsLater  = tradeOff("a real failure takes longer to detect")
 	freesLater    = tradeOff("the memory is released a little later")
 )

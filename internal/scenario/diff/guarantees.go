@@ -65,8 +65,8 @@ var withoutGuarantee = []struct {
 	{workloads.FreshReads, caveat("can tolerate stale reads").Caveat},
 	{workloads.WholeKeys, caveat("is not a lock, a limit or an ID").Caveat},
 	{workloads.WholeCollections, caveat("needs no atomicity across a collection").Caveat},
-	{workloads.Retention, caveat("can lose old data").Caveat},
-	{workloads.Durability, priced(result.DataRisk, "can lose writes in a crash").Caveat},
+	{workloads.Retention, caveat("can afford to lose old data").Caveat},
+	{workloads.Durability, priced(result.DataRisk, "can afford to lose writes in a crash").Caveat},
 }
 
 // caveats returns the prices of the chosen settings, and compares the guarantees that are given up with what the

@@ -31,7 +31,7 @@ workload.w = { kind = "keys", purpose = "cache", keys = "k:%d", count = 5000, pr
 node = { maxmemory = "2MB", maxmemory_policy = "noeviction" }
 workload.w = { kind = "keys", keys = "k:%d", count = 50_000, prefill = 0, value_size = "20KB", ttl = "1h",
 	mix.setex = 1, rate = "100/s" }`},
-	"short wait for the pool": {isQuick: true, works: "longer-pool-wait-timeout higher-connections",
+	"short wait for the pool": {isQuick: true, works: "longer-pool-wait-timeout more-connections",
 		file: second + standalone +
 			`client = { processes = 1, connections = 2, pool.wait_timeout = "20ms" }
 workload.w = { kind = "burst", keys = "k:%d", count = 500, size = 500, command = "get", every = "1m" }`},
@@ -317,7 +317,7 @@ workload.w = { kind = "keys", keys = "k:%d", count = 500, workers = 200, think_t
 		file: second + `client = { processes = 2, cpu_per_command = "1ms" }
 workload.w = { kind = "keys", keys = "k:%d", count = 500, rate = "3k/s" }`},
 	"small pool": {
-		works: "higher-connections shared-connections",
+		works: "more-connections shared-connections",
 		file: second + `client = { processes = 1, connections = 1 }
 network.latency = "1ms"
 workload.w = { kind = "keys", keys = "k:%d", count = 500, rate = "2k/s" }`,

@@ -53,7 +53,7 @@ func TestManagedClusters(t *testing.T) {
 		"full memory": {
 			file: elastiCache + second + "node.maxmemory = '2MB'\nworkload.w = { kind = 'keys', purpose = 'cache', " +
 				"keys = 'k:%d', count = 9000, prefill = 0, value_size = '50KB', rate = '300/s', mix.set = 1 }",
-			says:   []string{"In the ElastiCache parameters: maxmemory-policy allkeys-lru", "reserved-memory-percent"},
+			says:   []string{"in the ElastiCache parameters:\nmaxmemory-policy allkeys-lru", "reserved-memory-percent"},
 			isSlow: true,
 		},
 	} {

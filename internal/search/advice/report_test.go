@@ -77,7 +77,7 @@ func checkFiles(t *testing.T, dir string, ask func(t *testing.T, text string) an
 		}
 		a := ask(t, string(text))
 		checkFacts(t, a.facts, string(text))
-		checkMarks(t, a.result, a.short)
+		checkMarks(t, a.result, a.detailed)
 		for _, m := range directive.FindAllStringSubmatch(string(text), -1) {
 			got := a.short
 			if m[1] == "Details" {
@@ -96,24 +96,24 @@ func checkFiles(t *testing.T, dir string, ask func(t *testing.T, text string) an
 	})
 }
 
-// checkMarks checks that the table of a report has the first strategies of r, and marks each row with its verdict.
+// checkMarks checks that the table of a report has the strategies of r, and marks each row with its verdict.
 func checkMarks(t *testing.T, r *result.Result, report string) {
 	t.Helper()
 	verdicts := map[string]result.Verdict{"✓": result.Pass, "✗": result.Fail, "?": result.Inconclusive}
-	for i, s := range r.Ordered() {
+	for _, s := range r.Ordered() {
 		want := s.SLO.Verdict
 		if s.IsRefuted() {
 			want = result.Fail
 		}
 		row := regexp.MustCompile(`(?m)^([✓✗?]) +` + s.Name + `( |$)`).FindStringSubmatch(report)
-		isRequired := len(r.Strategies) > 1 && (i <= shortlist || s.IsRefuted())
-		if row == nil && isRequired || row != nil && verdicts[row[1]] != want {
+		if row == nil && len(r.Strategies) > 1 || row != nil && verdicts[row[1]] != want {
 			t.Errorf("the row of %s starts with %q, but its verdict is %s", s.Name, row, want)
 		}
 	}
 }
 
-// checkRecommendations checks that a report recommends the same options as a, and names their caveats.
+// checkRecommendations checks that a report recommends the same options as a, names their caveats, and leaves out
+// the rejected ones.
 func checkRecommendations(t *testing.T, a *result.Advice, report string) {
 	t.Helper()
 	sides := map[result.Side]string{
@@ -127,6 +127,11 @@ func checkRecommendations(t *testing.T, a *result.Advice, report string) {
 	}
 	label := "TRY "
 	for _, m := range a.Mitigations {
+		hasRow := regexp.MustCompile(`(?m)^[✓✗] +` + m.Name + ` `).MatchString(report)
+		if hasRow != (m.Recommended || a.Result.Decision != nil && a.Result.Decision.RunnerUp == m.Name) &&
+			a.Result.Strategy(m.Name).SLO.Verdict != result.Inconclusive {
+			t.Errorf("%s has a row: %v, but is recommended: %v", m.Name, hasRow, m.Recommended)
+		}
 		if !m.Recommended {
 			continue
 		}

@@ -143,7 +143,7 @@ func TestRetests(t *testing.T) {
 // An option that meets the SLO only in the search's own run is not shown as meeting it.
 func TestRefutedOptionIsMarkedAsAMiss(t *testing.T) {
 	f := formula(func(r run) outcome { return fastIf(r.Node.IOThreads > 1 && !r.isFresh, rule.Load) })
-	report := render(t, reports.Advice(f.find(t, writes), false))
+	report := render(t, reports.Advice(f.find(t, writes), true))
 	if !regexp.MustCompile(`(?m)^✗ +io-threads .*misses the SLO in a longer run`).MatchString(report) {
 		t.Errorf("the option is not marked as a miss:\n%s", report)
 	}

@@ -171,11 +171,18 @@ func (v variation) isLastResort() bool { return v.price().Kind == result.LastRes
 
 // name returns a name for a strategy, such as "shorter-node-timeout" or "appendfsync-everysec".
 func (v variation) name() string {
+	if own := v.clientAction(v.values[0]).name; own != "" {
+		return own
+	}
 	setting := strings.NewReplacer("_", " ").Replace(strings.Join(v.path.Keys()[1:], " "))
 	words := [2]string{"lower ", "higher "}
 	switch to := v.values[0].(type) {
 	case bool:
 		words = [2]string{"no ", ""}
+	case int:
+		if slices.Contains([]patch.Path{"client.connections", "client.retries", "client.refresh_sources"}, v.path) {
+			words = [2]string{"fewer ", "more "}
+		}
 	case time.Duration:
 		words = [2]string{"shorter ", "longer "}
 	case patch.Bytes:
@@ -195,20 +202,40 @@ func (v variation) name() string {
 	return result.StrategyName(words[0] + setting)
 }
 
-// instruction says how to give the setting a value, and what the setting means.
-func (v variation) instruction(to any) string { return v.action(to) + " (" + meaning(v.path) + ")" }
+// instruction says how to give the setting a value. It explains a setting that is not the client's.
+func (v variation) instruction(to any) string {
+	if v.path.Keys()[0] == "client" {
+		return v.action(to)
+	}
+	return v.action(to) + " (" + meaning(v.path) + ")"
+}
+
+// clientAction returns the action that gives a client setting a value, or the zero action.
+func (v variation) clientAction(to any) action {
+	return clientActions[fmt.Sprint(strings.TrimPrefix(string(v.path), "client."), "=", to)]
+}
 
 // action says how to give the setting a value.
 func (v variation) action(to any) string {
-	switch to {
-	case true:
-		return "turn on " + string(v.path)
-	case false:
-		return "turn off " + string(v.path)
-	case patch.Default:
-		return "remove " + string(v.path)
+	subject, directive := string(v.path), scenario.Tag(v.path, "directive")
+	if term := clientTerms[strings.TrimPrefix(subject, "client.")]; term != "" {
+		subject = "the " + term
+	} else if len(strings.Fields(directive)) == 1 { // Those of Sentinel have arguments.
+		subject = directive
 	}
-	return fmt.Sprintf("set %s to %s", v.path, v.display(to))
+	switch own, whenOn := v.clientAction(to).text, v.clientAction(true).text; {
+	case own != "":
+		return own
+	case whenOn != "":
+		return "do not " + whenOn
+	case to == true:
+		return "turn on " + subject
+	case to == false:
+		return "turn off " + subject
+	case to == patch.Default:
+		return "stop setting " + subject
+	}
+	return fmt.Sprintf("set %s to %s", subject, v.display(to))
 }
 
 // display formats the value of a setting for a sentence.

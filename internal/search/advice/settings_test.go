@@ -52,3 +52,23 @@ func TestEveryValueIsValid(t *testing.T) {
 		}
 	}
 }
+
+// Users change their client library, which has no setting with a name such as client.stateless.
+func TestClientChangesAreActions(t *testing.T) {
+	for _, row := range diff.Adjustables {
+		if row.Path.Keys()[0] != "client" {
+			continue
+		}
+		values := row.Values
+		if setting := scenario.Lookup(row.Path); values == nil && setting.Type == "bool" {
+			values = []any{false, true}
+		} else if values == nil {
+			values = []any{strings.Trim(setting.Default, `"`)}
+		}
+		for _, to := range values {
+			if got := (variation{path: row.Path, row: &row}).instruction(to); strings.Contains(got, "client.") {
+				t.Errorf("%s = %v: %s", row.Path, to, got)
+			}
+		}
+	}
+}

@@ -51,8 +51,8 @@ var incidentCases = []adviceCase{
 	{file: "planned-restart", first: "handover"},
 	{file: "capped-retries", first: "retries"},
 	{file: "one-queue-tag", first: "split-hash-tag", never: "remove-hash-tag"},
-	{file: "slot-map-per-request", first: "no-stateless"},
-	{file: "handshake-storm", first: "lower-connections", partial: true},
+	{file: "slot-map-per-request", first: "cache-slot-map"},
+	{file: "handshake-storm", first: "fewer-connections", partial: true},
 	{file: "majority-in-one-zone", first: "spread-placement", partial: true},
 }
 
