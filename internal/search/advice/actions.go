@@ -1,7 +1,7 @@
 package advice
 
-// An action is a change to a client in the words of its developers. A server setting needs none, because it has a
-// directive.
+// An action is a change to a client in the words of its developers. Most server settings need none, because they
+// have a directive.
 type action struct {
 	name string // of the strategy; by default, it is derived from the setting
 	text string // an instruction
@@ -36,9 +36,9 @@ var clientTerms = map[string]string{
 	"pool.backoff_max":     "longest delay between connection attempts",
 }
 
-// clientActions describes the values of the other client settings. A switch that is listed only as true is turned
-// off by not doing that.
-var clientActions = map[string]action{
+// actions describes the values of the other client settings. A switch that is listed only as true is turned off by
+// not doing that.
+var actions = map[string]action{
 	"pipelined=true":              {"multiplex", "multiplex commands over shared connections"},
 	"read_from=primary":           {"", "read only from primaries"},
 	"check_replicas=true":         {"", "skip replicas that are not in sync"},
@@ -74,4 +74,6 @@ var clientActions = map[string]action{
 	"pool.lock_during_refresh=false": {"refresh-in-background", "keep sending commands while the slot map reloads"},
 	"split=per-slot":                 {"", "split each batch by slot, and send the parts at the same time"},
 	"chunk_first=false":              {"group-before-chunking", "group keys by slot before dividing them into chunks"},
+
+	"node.save=": {"", "turn off snapshots"}, // The default of Redis is not that of the simulator.
 }

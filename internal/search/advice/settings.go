@@ -171,7 +171,7 @@ func (v variation) isLastResort() bool { return v.price().Kind == result.LastRes
 
 // name returns a name for a strategy, such as "shorter-node-timeout" or "appendfsync-everysec".
 func (v variation) name() string {
-	if own := v.clientAction(v.values[0]).name; own != "" {
+	if own := v.ownAction(v.values[0]).name; own != "" {
 		return own
 	}
 	setting := strings.NewReplacer("_", " ").Replace(strings.Join(v.path.Keys()[1:], " "))
@@ -202,17 +202,17 @@ func (v variation) name() string {
 	return result.StrategyName(words[0] + setting)
 }
 
-// instruction says how to give the setting a value. It explains a setting that is not the client's.
+// instruction says how to give the setting a value. If that names the setting, it explains it.
 func (v variation) instruction(to any) string {
-	if v.path.Keys()[0] == "client" {
+	if v.path.Keys()[0] == "client" || v.ownAction(to).text != "" {
 		return v.action(to)
 	}
 	return v.action(to) + " (" + meaning(v.path) + ")"
 }
 
-// clientAction returns the action that gives a client setting a value, or the zero action.
-func (v variation) clientAction(to any) action {
-	return clientActions[fmt.Sprint(strings.TrimPrefix(string(v.path), "client."), "=", to)]
+// ownAction returns the listed action that gives the setting a value, or the zero action.
+func (v variation) ownAction(to any) action {
+	return actions[fmt.Sprint(strings.TrimPrefix(string(v.path), "client."), "=", to)]
 }
 
 // action says how to give the setting a value.
@@ -223,7 +223,7 @@ func (v variation) action(to any) string {
 	} else if len(strings.Fields(directive)) == 1 { // Those of Sentinel have arguments.
 		subject = directive
 	}
-	switch own, whenOn := v.clientAction(to).text, v.clientAction(true).text; {
+	switch own, whenOn := v.ownAction(to).text, v.ownAction(true).text; {
 	case own != "":
 		return own
 	case whenOn != "":
@@ -233,7 +233,7 @@ func (v variation) action(to any) string {
 	case to == false:
 		return "turn off " + subject
 	case to == patch.Default:
-		return "stop setting " + subject
+		return "go back to the default for " + subject
 	}
 	return fmt.Sprintf("set %s to %s", subject, v.display(to))
 }
