@@ -207,8 +207,10 @@ var Adjustables = []Adjustable{
 	{Path: "client.chunk_first", Values: onlyOff},
 	{Path: "proxy.assign", Values: []any{"even"}},
 
-	{Path: "cluster.node_timeout", Values: failureTimeouts, lowestSafe: sec, Lower: detectsSooner, Higher: detectsLater},
-	{Path: "cluster.down_after", Values: failureTimeouts, lowestSafe: sec, Lower: detectsSooner, Higher: detectsLater},
+	{Path: "cluster.node_timeout", Values: failureTimeouts, lowestSafe: sec,
+		Lower: detectsSooner, Higher: detectsLater},
+	{Path: "cluster.down_after", Values: failureTimeouts, lowestSafe: sec,
+		Lower: detectsSooner, Higher: detectsLater},
 	{Path: "cluster.failover_timeout", Values: []any{30 * sec, 3 * time.Minute},
 		Lower: caveat("a slow failover is abandoned")},
 	{Path: "cluster.quorum", Lower: caveat("fewer Sentinels can start a failover")},

@@ -35,34 +35,37 @@ func differenceOf(t *testing.T, settings string) Difference {
 
 func TestQuestion(t *testing.T) {
 	for settings, want := range map[string]string{
-		`cluster.primaries = 6; network.latency = "1ms"`:                                              "",
-		`workload.job.workers = 1; workload.views.shards = 4`:                                         "",
-		`workload.reads.size = 20; workload.reads.rate = "10/s"`:                                      "",
-		`workload.new = { kind = "counter", key = "n", rate = "1/s" }`:                                "",
-		`event.rollout.handover = true; event.move.batch_size = 99`:                                   "",
-		`event.crash.for = "20s"`:                                                                     "",
-		`node.appendonly = true`:                                                                      "",
-		`event.more = { at = "1s", do = "failover", node = "replica 1.0" }`:                           "",
-		`event.scan = { block_time = "100ms", every = "200ms", repeat = 10 }`:                         "",
-		`workload.views.rate = "0/s"; workload.new = { kind = "counter", key = "n", rate = "100/s" }`: "",
+		`cluster.primaries = 6; network.latency = "1ms"`:                      "",
+		`workload.job.workers = 1; workload.views.shards = 4`:                 "",
+		`workload.reads.size = 20; workload.reads.rate = "10/s"`:              "",
+		`workload.new = { kind = "counter", key = "n", rate = "1/s" }`:        "",
+		`event.rollout.handover = true; event.move.batch_size = 99`:           "",
+		`event.crash.for = "20s"`:                                             "",
+		`node.appendonly = true`:                                              "",
+		`event.more = { at = "1s", do = "failover", node = "replica 1.0" }`:   "",
+		`event.scan = { block_time = "100ms", every = "200ms", repeat = 10 }`: "",
 
-		`workload.views.rate = "0/s"; workload.new = { kind = "counter", key = "n", rate = "1/s" }`: "workload-off views 0",
-		`workload.reads.popularity = "zipf(1)"`:                                                     "other-load reads 1",
-		`event.scan.at = "1ms"`:                                                                     "event-changed scan 0",
-		`event.scan.node = "replica 0.0"`:                                                           "event-changed scan 0",
-		`event.scan.block_time = "1ms"`:                                                             "event-changed scan 0",
-		`load = 0.5`:                                                                                "other-load 0.5",
-		`workload.views.rate = "200/s"`:                                                             "other-load views 2",
-		`workload.views.rate = "0/s"`:                                                               "workload-off views 0",
-		`workload.views.steps = [{ at = "1s", rate = "1/s" }]`:                                      "other-load views 1",
-		`duration = "60s"`:                                                                          "window-changed 0",
-		`event.crash.at = "never"`:                                                                  "event-off crash 0",
-		`event.rollout.at = "never"`:                                                                "event-off rollout 0",
-		`event.move.at = "never"`:                                                                   "event-off move 0",
-		`event.crash.node = "replica 0.0"`:                                                          "event-changed crash 0",
-		`event.crash.for = "1s"`:                                                                    "event-changed crash 0",
-		`event.crash.keep_data = true`:                                                              "event-changed crash 0",
-		`event.more = { at = "1s", do = "kill", node = "primary 1" }`:                               "event-changed more 0",
+		`workload.reads.popularity = "zipf(1)"`:                       "other-load reads 1",
+		`event.scan.at = "1ms"`:                                       "event-changed scan 0",
+		`event.scan.node = "replica 0.0"`:                             "event-changed scan 0",
+		`event.scan.block_time = "1ms"`:                               "event-changed scan 0",
+		`load = 0.5`:                                                  "other-load 0.5",
+		`workload.views.rate = "200/s"`:                               "other-load views 2",
+		`workload.views.rate = "0/s"`:                                 "workload-off views 0",
+		`workload.views.steps = [{ at = "1s", rate = "1/s" }]`:        "other-load views 1",
+		`duration = "60s"`:                                            "window-changed 0",
+		`event.crash.at = "never"`:                                    "event-off crash 0",
+		`event.rollout.at = "never"`:                                  "event-off rollout 0",
+		`event.move.at = "never"`:                                     "event-off move 0",
+		`event.crash.node = "replica 0.0"`:                            "event-changed crash 0",
+		`event.crash.for = "1s"`:                                      "event-changed crash 0",
+		`event.crash.keep_data = true`:                                "event-changed crash 0",
+		`event.more = { at = "1s", do = "kill", node = "primary 1" }`: "event-changed more 0",
+
+		`workload.views.rate = "0/s"; workload.n = { kind = "counter", key = "n", rate = "100/s" }`: "",
+
+		`workload.views.rate = "0/s"; workload.n = { kind = "counter", key = "n", rate = "1/s" }`: "" +
+			"workload-off views 0",
 	} {
 		var got []string
 		for _, q := range differenceOf(t, settings).Question {
@@ -76,22 +79,23 @@ func TestQuestion(t *testing.T) {
 
 func TestCaveats(t *testing.T) {
 	for settings, want := range map[string]string{
-		`cluster.primaries = 6`:                                                 "",
-		`client.library = "jedis"`:                                              "", // Its timeouts are not a choice of their own.
-		`workload.reads.read_from = "replica"`:                                  "condition",
-		`workload.sessions.read_from = "replica"`:                               "breaks-purpose",
-		`workload.sessions.shards = 2`:                                          "breaks-purpose",
-		`workload.views.shards = 2`:                                             "condition",
-		`workload.views.flush_interval = "10ms"`:                                "condition data-risk",
-		`workload.job.shards = 2`:                                               "",
-		`client.cache = { entries = 9, ttl = "1s" }`:                            "breaks-purpose condition",
-		`node.save = ""`:                                                        "side-effect data-risk",
+		`cluster.primaries = 6`:                                         "",
+		`client.library = "jedis"`:                                      "", // Its timeouts are not chosen.
+		`workload.reads.read_from = "replica"`:                          "condition",
+		`workload.sessions.read_from = "replica"`:                       "breaks-purpose",
+		`workload.sessions.shards = 2`:                                  "breaks-purpose",
+		`workload.views.shards = 2`:                                     "condition",
+		`workload.views.flush_interval = "10ms"`:                        "condition data-risk",
+		`workload.job.shards = 2`:                                       "",
+		`client.cache = { entries = 9, ttl = "1s" }`:                    "breaks-purpose condition",
+		`node.save = ""`:                                                "side-effect data-risk",
+		`workload.reads.value_size = "10B"`:                             "condition",
+		`workload.reads.count = 990; workload.reads.value_size = "10B"`: "",
+		`cluster.node_timeout = "200ms"`:                                "last-resort",
+		`cluster.node_timeout = "2s"`:                                   "condition",
+		`cluster.node_timeout = "60s"`:                                  "side-effect",
+
 		`client.read_from = "replica"; workload.sessions.read_from = "primary"`: "side-effect condition",
-		`workload.reads.value_size = "10B"`:                                     "condition",
-		`workload.reads.count = 990; workload.reads.value_size = "10B"`:         "",
-		`cluster.node_timeout = "200ms"`:                                        "last-resort",
-		`cluster.node_timeout = "2s"`:                                           "condition",
-		`cluster.node_timeout = "60s"`:                                          "side-effect",
 	} {
 		var got []string
 		for _, c := range differenceOf(t, settings).Caveats {
