@@ -190,6 +190,10 @@ func TestCapacityReport(t *testing.T) {
 	wantText(t, Capacity(c), "a needs 1 primary for 2x", "1 to 3 primaries", "70%", "$2,190 + transfer",
 		"LEFT OUT a: throughput > 100/s", "!ESTIMATE")
 
+	tied := *c
+	tied.Winner, tied.Decision = "a", &result.Decision{RunnerUp: "b", Term: result.ByName}
+	wantText(t, Capacity(&tied), "The best choice is a. It ties with b.")
+
 	overloaded := result.Condition{Expr: "overloaded == 0", Quantity: result.QuantityOf(metric.Overloaded),
 		Op: result.Equal}
 	c.Strategies[0] = result.StrategyCapacity{Name: "a", Certainty: result.Confirmed,
