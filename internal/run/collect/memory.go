@@ -128,7 +128,7 @@ func (r *Run) FullestContainer() (node int, data, copied float64) {
 	}
 	for i, n := range r.cl.Nodes {
 		own := n.Usage().CopyOnWriteMax
-		if writes != nil {
+		if len(writes) > 0 {
 			own = max(own, n.ProjectCopyOnWrite(writes))
 		}
 		if used := max(r.nodes.memory(i), r.projections[i].used); used+float64(own) > data+copied {
