@@ -43,7 +43,7 @@ func (s *Strategy) Utilization() float64 {
 	return utilization
 }
 
-// The levels from which a resource counts as saturated.
+// Utilization levels, from 0 to 1, at which a resource is considered saturated.
 const (
 	// HighUtilization leaves no headroom. The response time of an M/M/1 queue is then ten times its service time.
 	HighUtilization = 0.9

@@ -95,7 +95,7 @@ func (r *Run) outages() (all []outage) {
 }
 
 // endsWithTraffic reports whether the failures in t may have ended only because the workloads that had them paused.
-// It is like [Run.isOngoing], but counts their operations instead of the time.
+// Unlike [Run.isOngoing], it measures the gap since the last failure in operations, not in time.
 func (r *Run) endsWithTraffic(t checker.Tally) bool {
 	from, to := r.bucketStart(t.FirstStart), r.bucketEnd(t.LastStart)
 	var failed, during, after uint64

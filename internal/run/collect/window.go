@@ -76,7 +76,8 @@ func (r *Run) Utilization(i int) float64 {
 	return min(1, mean(shares))
 }
 
-// IsDisrupted reports whether r.Window has an outage or a failed operation. It returns true for the whole run.
+// IsDisrupted reports whether r.Window contains an outage or a failed operation.
+// It returns true if r.Window is nil, which selects the whole run.
 func (r *Run) IsDisrupted() bool {
 	hasFailures := func(in Interval) bool { return r.clients.all.failedIn(in.From, in.To, "") > 0 }
 	return r.Window == nil || slices.ContainsFunc(r.Window, hasFailures) ||

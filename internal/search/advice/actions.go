@@ -36,8 +36,8 @@ var clientTerms = map[string]string{
 	"pool.backoff_max":     "longest delay between connection attempts",
 }
 
-// actions describes the values of the other client settings. A switch that is listed only as true is turned off by
-// not doing that.
+// actions maps "setting=value" to the action that makes the change. Client settings omit the prefix "client.".
+// If a boolean is listed only as true, the action for false is "do not" followed by that text.
 var actions = map[string]action{
 	"pipelined=true":              {"multiplex", "multiplex commands over shared connections"},
 	"read_from=primary":           {"", "read only from primaries"},

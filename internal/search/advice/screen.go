@@ -330,7 +330,7 @@ func (r *round) simulate(tests []test) error {
 	return err
 }
 
-// progress says whether a change has improved on the outcome before it. The outcome is nil if it could not run.
+// progress compares the outcomes before and after a change. A nil now means that the run failed, which is worse.
 func (r *round) progress(before, now *result.Strategy) result.Difference {
 	if now == nil {
 		return result.IsWorse

@@ -202,7 +202,8 @@ func (v variation) name() string {
 	return result.StrategyName(words[0] + setting)
 }
 
-// instruction says how to give the setting a value. If that names the setting, it explains it.
+// instruction returns [variation.action]. For a server setting without a listed action, it appends the setting's
+// description in parentheses.
 func (v variation) instruction(to any) string {
 	if v.path.Keys()[0] == "client" || v.ownAction(to).text != "" {
 		return v.action(to)
@@ -215,7 +216,7 @@ func (v variation) ownAction(to any) action {
 	return actions[fmt.Sprint(strings.TrimPrefix(string(v.path), "client."), "=", to)]
 }
 
-// action says how to give the setting a value.
+// action returns an imperative phrase for changing the setting to the given value.
 func (v variation) action(to any) string {
 	subject, directive := string(v.path), scenario.Tag(v.path, "directive")
 	if term := clientTerms[strings.TrimPrefix(subject, "client.")]; term != "" {
