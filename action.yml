@@ -26,7 +26,7 @@ inputs:
   test-command:
     description: >-
       Shell command whose traffic is recorded, both in the pull request and in a fresh copy of its base. It could steal
-      this job's token, so the action then posts no comment. Use .ci/comment in another job for that.
+      this job's token, so the action then posts no comment. Use integrations/comment in another job for that.
     default: ""
   server:
     description: URL of the server, or of one node of the cluster, that the test command uses.
@@ -124,7 +124,7 @@ runs:
         HOTSLOT_COMMENT_KEY: ${{ github.workflow }} ${{ github.job }} ${{ inputs.artifact }}
         HOTSLOT_PULL_REQUEST: ${{ github.event.pull_request.number }}
         HOTSLOT_REPORTS: ${{ steps.check.outputs.reports }}
-      run: bash "$GITHUB_ACTION_PATH/.ci/comment/post" "$HOTSLOT_REPORTS/summary.md"
+      run: bash "$GITHUB_ACTION_PATH/integrations/comment/post" "$HOTSLOT_REPORTS/summary.md"
 
     - if: ${{ !cancelled() && inputs.artifact != '' && steps.check.outputs.reports != '' }}
       uses: actions/upload-artifact@v4

@@ -268,7 +268,7 @@ func TestActionLint(t *testing.T) {
 	writeFile(t, dir, ".github/workflows/inlined.yml", string(inlined))
 	mustShell(t, dir, `sed -E 's|OWNER/hotslot/?(.*)@main|./\1|' "$EXAMPLE" >.github/workflows/example.yml`,
 		"EXAMPLE="+filepath.Join(root(t), "examples/shop/.github/workflows/capacity.yml"))
-	mustShell(t, dir, `git init -q; cp -R "$ROOT"/{action.yml,.github,.ci} .; ${ACTIONLINT:-actionlint}`,
+	mustShell(t, dir, `git init -q; cp -R "$ROOT"/{action.yml,.github,integrations} .; ${ACTIONLINT:-actionlint}`,
 		"ROOT="+root(t))
 }
 

@@ -75,7 +75,7 @@ func (g *gitHub) post(t *testing.T, summary string) string {
 
 // postFrom is like post, for summary.md in dir.
 func (g *gitHub) postFrom(t *testing.T, dir string) string {
-	return mustShell(t, dir, `"$ROOT/.ci/comment/post" summary.md`, "ROOT="+root(t), "GITHUB_API_URL="+g.url,
+	return mustShell(t, dir, `"$ROOT/integrations/comment/post" summary.md`, "ROOT="+root(t), "GITHUB_API_URL="+g.url,
 		"GITHUB_REPOSITORY=acme/shop", "HOTSLOT_PULL_REQUEST=7", "HOTSLOT_COMMENT_TOKEN="+token)
 }
 

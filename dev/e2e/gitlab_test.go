@@ -47,7 +47,7 @@ const botID = 42
 
 func newGitLab(t *testing.T) *gitLab {
 	g := &gitLab{notes: []note{}}
-	readYAML(t, ".ci/hotslot.gitlab-ci.yml", &g.jobs)
+	readYAML(t, "integrations/hotslot.gitlab-ci.yml", &g.jobs)
 	const notes = "/projects/3/merge_requests/7/notes"
 	mux := http.NewServeMux()
 	mux.HandleFunc("GET /user", func(w http.ResponseWriter, _ *http.Request) {

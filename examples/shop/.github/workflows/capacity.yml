@@ -21,4 +21,4 @@ jobs:
     runs-on: ubuntu-latest
     permissions: { pull-requests: write }
     steps:
-      - uses: OWNER/hotslot/.ci/comment@main
+      - uses: OWNER/hotslot/integrations/comment@main
