@@ -87,7 +87,7 @@ func TestInvalidVariants(t *testing.T) {
 		"unknown workload":         {Base: "a", Patch: patch.Set("workload.x.rate", "1/s")},
 		"shared by all strategies": {Base: "a", Patch: patch.Set("seeds", 2)},
 		"1 to 1000":                {Shared: patch.Set("cluster.primaries", 0)},
-		"expected":                 {Base: "a", Patch: patch.Patch{{Value: "cluster.primaries = 4"}}},
+		"not valid TOML":           {Base: "a", Patch: patch.Patch{{Value: "cluster.primaries = 4"}}},
 		`"c"`:                      {Base: "c"},
 	} {
 		if _, err := s.Apply(v); !errors.As(err, new(scenario.Errors)) || !strings.Contains(err.Error(), want) {

@@ -51,12 +51,11 @@ func (l *loader) applyCalibration(opts Options) {
 	}
 	measured, err := parseValue(c.Path, c.Text)
 	if invalid, ok := errors.AsType[Errors](err); ok {
-		// The parser's message quotes the file, which could be a secret next to the scenario, such as .env.
 		l.fail(setting, "%s:%d is not valid TOML. Name a file that simulate bench --calibrate wrote",
 			c.Path, max(1, invalid[0].Line))
 		return
 	}
-	for _, s := range flatten("", measured) { // For the same reason, this error does not name the setting.
+	for _, s := range flatten("", measured) { // The error names no setting, because the file could be a secret.
 		if s.Path != "network.latency" && !strings.HasPrefix(s.Path, "node.costs.") {
 			l.errs = append(l.errs, Error{File: c.Path, Line: measured.at(s.Path).line,
 				Msg: "a calibration holds only node.costs and network.latency. Move this setting to the scenario"})

@@ -174,10 +174,10 @@ func parseValue(file, text string) (*value, error) {
 	}
 	var raw map[string]any
 	if _, err := toml.Decode(text, &raw); err != nil {
-		bad := Error{File: file, Msg: err.Error()}
-		if at := new(toml.ParseError); errors.As(err, at) {
-			bad.Line, bad.Msg = at.Position.Line, at.Message
-		}
+		// The parser's own message quotes the file, which could be a secret, such as .env.
+		at, _ := errors.AsType[toml.ParseError](err)
+		bad := Error{File: file, Line: at.Position.Line, Msg: fmt.Sprintf("not valid TOML at column %d. "+
+			`Write each setting once, with quotes around text, as in: duration = "5s"`, at.Position.Col)}
 		if looksLikeJSONOrYAML(text, bad.Line) {
 			bad.Msg = "this looks like YAML or JSON. A scenario must be TOML, with lines such as: cluster.primaries = 6"
 		}

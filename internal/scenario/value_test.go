@@ -56,6 +56,14 @@ func TestLines(t *testing.T) {
 }
 
 // Excessive nesting is rejected before it uses much time or memory.
+func TestSyntaxErrorQuotesNothing(t *testing.T) {
+	for _, text := range []string{"A=secret", "A=1secret", "A=0x1_secret", "secret=1\nsecret=2", `A="\usecret"`} {
+		if _, err := parseValue("a.toml", text); err == nil || strings.Contains(err.Error(), "secr") {
+			t.Errorf("%q: got the error %v, want one that does not quote the text", text, err)
+		}
+	}
+}
+
 func TestNesting(t *testing.T) {
 	const deep = 9000
 	for _, text := range []string{
