@@ -55,7 +55,7 @@ func (m *Main) compareWithBase(ctx context.Context, patterns, test []string, f *
 		if dir.path == "" {
 			continue
 		}
-		if err := head.CheckOutput(ctx, checkout.Relative(dir.path)); err != nil {
+		if err := head.CheckOutput(checkout.Relative(dir.path)); err != nil {
 			return m.fail(cmp.Or(ctx.Err(), error(inputError(dir.flag+": "+err.Error()))))
 		}
 	}
@@ -95,6 +95,9 @@ func (m *Main) compareWithBase(ctx context.Context, patterns, test []string, f *
 
 // run adds the outcome of every scenario to c. If the base is not available, the scenarios are still run.
 func (c *branchCheck) run(ctx context.Context, head *checkout.Tree, patterns []string, scratch string) (err error) {
+	if c.test != nil {
+		head.AddTest(c.flags.recording)
+	}
 	// The base is fetched first, because the test may change the repository or remove its credentials.
 	var base *checkout.Tree
 	if c.flags.base != noBase {
@@ -111,9 +114,11 @@ func (c *branchCheck) run(ctx context.Context, head *checkout.Tree, patterns []s
 			c.addFailure(ctx, result.BranchScenario{Obstacle: result.TestFailed}, err)
 			return nil
 		}
-	}
-	if c.test != nil && change.BaseMentions(c.flags.recording) {
-		if err := c.recordIn(ctx, base); err != nil {
+		isRead, err := await(ctx, 0, func() (bool, error) { return change.BaseReadsRecording(c.flags.Options), nil })
+		if isRead {
+			err = c.recordIn(ctx, base)
+		}
+		if err != nil {
 			c.addFailure(ctx, result.BranchScenario{Obstacle: result.BaseTestFailed}, err)
 			change.Base = nil
 		}
@@ -124,7 +129,7 @@ func (c *branchCheck) run(ctx context.Context, head *checkout.Tree, patterns []s
 	}
 	var deleted []string
 	pairs, err := await(ctx, 0, func() (pairs []checkout.Pair, _ error) {
-		pairs, deleted = change.Load(ctx, c.flags.Options)
+		pairs, deleted = change.Load(c.flags.Options)
 		return pairs, nil
 	})
 	if err != nil {
@@ -133,7 +138,7 @@ func (c *branchCheck) run(ctx context.Context, head *checkout.Tree, patterns []s
 	for _, file := range deleted {
 		c.add(result.BranchScenario{File: file, Obstacle: result.ScenarioDeleted}, exitPassed)
 	}
-	mayUseRecording := func(p checkout.Pair) bool { return p.After.Err != nil || reads(p.After, c.flags.recording) }
+	mayUseRecording := func(p checkout.Pair) bool { return p.After.Err != nil || p.After.ReadsRecording }
 	if c.test != nil && !slices.ContainsFunc(pairs, mayUseRecording) {
 		return inputError(fmt.Sprintf("the test was recorded in %s, but no scenario reads that file. "+
 			"Change the file setting of its application, or --recording", c.flags.recording))
@@ -157,13 +162,6 @@ func (c *branchCheck) recordIn(ctx context.Context, tree *checkout.Tree) error {
 	// Standard output is reserved for the summary.
 	test := testCommand{args: c.test, dir: tree.Dir, stdout: c.Stderr}
 	return c.record(ctx, tree.Path(f.recording), f.server, test, f.live)
-}
-
-// reads reports whether a valid scenario reads the recording at path.
-func reads(v *checkout.Version, path string) bool {
-	return slices.ContainsFunc(recordingsOf(v.Scenario), func(w scenario.Workload) bool {
-		return sameFile(w.Recording.Path(), path)
-	})
 }
 
 // judgeAll adds the outcome of each pair to c, until one is stopped.
@@ -247,7 +245,7 @@ func (c *branchCheck) judge(ctx context.Context, p checkout.Pair, runs *batch, i
 		s.Obstacle = result.BaseInvented
 		return s, nil
 	}
-	if c.test != nil && reads(p.Before, c.base.Path(c.flags.recording)) && !reads(p.After, c.flags.recording) {
+	if p.Before.ReadsRecording && !p.After.ReadsRecording {
 		s.Obstacle = result.TestIgnored
 	}
 	sides := [2]side{

@@ -41,7 +41,7 @@ func (s *Scenario) Export(runs ...result.PlainRun) (string, error) {
 	text := patch.TOML(append(tables, assertions)...)
 	o := s.input.options
 	_, err := Parse(s.input.path, []byte(text),
-		Options{AllowExternalFiles: o.AllowExternalFiles, FS: o.FS, Recordings: o.Recordings})
+		Options{AllowExternalFiles: o.AllowExternalFiles, FS: o.FS, NamedFiles: o.NamedFiles, Recordings: o.Recordings})
 	return text, err
 }
 

@@ -38,16 +38,21 @@ type Options struct {
 
 	// FS, if not nil, holds every file that the scenario or Set may name. Otherwise Set is trusted to name any file.
 	FS fs.FS `json:"-"`
+	// NamedFiles, if not nil, holds the files that the scenario may name. Unlike FS, it leaves Set trusted.
+	NamedFiles fs.FS `json:"-"`
 	// Recordings holds the contents of recordings that are not files, by the value of a workload's file setting.
 	Recordings map[string][]byte `json:"-"`
 }
 
 // Read reads and validates a scenario file. Problems with the file's contents are
 // returned together as [Errors].
-func Read(path string, opts Options) (*Scenario, error) {
-	if isDisguised(path) {
+func Read(path string, opts Options) (*Scenario, error) { return ReadAs(path, path, opts) }
+
+// ReadAs is like [Read], but treats the file at path as if it had the given name. See [Parse].
+func ReadAs(name, path string, opts Options) (*Scenario, error) {
+	if isDisguised(name, path) {
 		return nil, Errors{
-			{File: path, Msg: "this is a symbolic link to a file whose name does not end in " + Extension +
+			{File: name, Msg: "this is a symbolic link to a file whose name does not end in " + Extension +
 				". Rename that file, or put the scenario itself here"},
 		}
 	}
@@ -55,17 +60,17 @@ func Read(path string, opts Options) (*Scenario, error) {
 	if err != nil {
 		return nil, err // already includes the path
 	}
-	return Parse(path, data, opts)
+	return Parse(name, data, opts)
 }
 
 // Extension is the file name extension of scenarios.
 const Extension = ".toml"
 
-// isDisguised reports whether path is named like a scenario, but is a link to some other kind of file. A pattern such
+// isDisguised reports whether name is that of a scenario, but path leads to some other kind of file. A pattern such
 // as *.toml would pick up a link to a secret, and an error would then quote the secret.
-func isDisguised(path string) bool {
+func isDisguised(name, path string) bool {
 	target, err := filepath.EvalSymlinks(path)
-	return err == nil && filepath.Ext(path) == Extension && filepath.Ext(target) != Extension
+	return err == nil && filepath.Ext(name) == Extension && filepath.Ext(target) != Extension
 }
 
 // readText returns the start of a file, which is enough for [parseValue] to tell whether it is too large.

@@ -53,6 +53,8 @@ func newRecordings(scenario string, opts Options) *recordings {
 	switch {
 	case opts.FS != nil:
 		r.fsys, r.flagFS = opts.FS, opts.FS
+	case opts.NamedFiles != nil:
+		r.fsys = opts.NamedFiles
 	case !opts.AllowExternalFiles:
 		r.fsys = confine.Below(r.dir)
 	}

@@ -1,9 +1,7 @@
 package checkout
 
 import (
-	"bytes"
 	"cmp"
-	"context"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -29,6 +27,8 @@ type Version struct {
 	File     string
 	Scenario *scenario.Scenario // nil if the file cannot be loaded
 	Err      error              // why not
+
+	ReadsRecording bool // the scenario names the recording of the test; see [Tree.AddTest]
 }
 
 // Approvals returns the accept lines of v, which may be nil or invalid.
@@ -98,34 +98,33 @@ func (c *Change) findEarlier(patterns []string) error {
 	return nil
 }
 
-// BaseMentions reports whether the earlier version of a scenario may use the named recording. The scenario cannot
-// be asked, because it does not load until its recording exists.
-func (c *Change) BaseMentions(recording string) bool {
-	return slices.ContainsFunc(slices.Concat(c.earlier, c.vanished), func(name string) bool {
-		text, _ := fs.ReadFile(c.Base.files(), c.Base.fromTop(name))
-		return bytes.Contains(text, []byte(path.Base(recording)))
+// BaseReadsRecording reports whether the earlier version of a scenario asks for the test's recording, which need not
+// exist yet.
+func (c *Change) BaseReadsRecording(opts scenario.Options) bool {
+	return c.Base != nil && slices.ContainsFunc(slices.Concat(c.files, c.vanished), func(name string) bool {
+		return c.Base.read(name, opts).ReadsRecording
 	})
 }
 
 // Load loads both versions of every scenario in the working tree, in the order of their names. It also returns the
 // names of the scenarios that are no longer checked.
-func (c *Change) Load(ctx context.Context, opts scenario.Options) (pairs []Pair, deleted []string) {
+func (c *Change) Load(opts scenario.Options) (pairs []Pair, deleted []string) {
 	for _, name := range c.files {
-		pairs = append(pairs, Pair{After: c.Head.read(ctx, name, opts)})
+		pairs = append(pairs, Pair{After: c.Head.read(name, opts)})
 	}
 	if c.Base == nil {
 		return pairs, nil
 	}
 	for i, name := range c.files {
 		if !errors.Is(c.Base.stat(name), fs.ErrNotExist) {
-			pairs[i].Before = c.Base.read(ctx, name, opts)
+			pairs[i].Before = c.Base.read(name, opts)
 		} else if c.Base.isInSubmodule(name) {
 			pairs[i].Before = &Version{File: name, Err: errors.New("it is in a submodule. Run the check there")}
 		}
 	}
 	var gone []*Version
 	for _, name := range c.vanished {
-		gone = append(gone, c.Base.read(ctx, name, opts))
+		gone = append(gone, c.Base.read(name, opts))
 	}
 	for _, v := range followRenames(pairs, gone) {
 		// Other scenarios belong to another check, unless the change has replaced the patterns.

@@ -79,7 +79,7 @@ func (r repo) load(patterns ...string) (pairs []Pair, deleted []string) {
 	r.check(err)
 	change, err := Find(head, base, patterns)
 	r.check(err)
-	return change.Load(r.t.Context(), scenario.Options{})
+	return change.Load(scenario.Options{})
 }
 
 // Two scenarios that have no setting in common.
@@ -175,12 +175,166 @@ func TestLinks(t *testing.T) {
 }
 
 func TestCheckOutput(t *testing.T) {
-	head := newRepo(t, map[string]string{"docs/a.md": "text", "link": "-> docs"}).open()
+	r := newRepo(t, map[string]string{"docs/a.md": "text", "link": "-> docs"})
+	r.git("update-index", "--add", "--cacheinfo", "160000,"+strings.Repeat("1", 40)+",lib/module")
+	head := r.open()
 	for name, want := range map[string]bool{
 		"out": true, "docs/out": true, t.TempDir(): true, "docs": false, "DOCS": false, "link/out": false,
+		"lib/out": true, "lib/module": false, "lib/module/cache": false, "lib/MODULE/a/cache": false, ".": false,
 	} {
-		if err := head.CheckOutput(t.Context(), name); (err == nil) != want {
+		if err := head.CheckOutput(name); (err == nil) != want {
 			t.Errorf("%s: got the error %v, want it allowed: %v", name, err, want)
+		}
+	}
+}
+
+// At depth 1, the history does not show where the branch began. It has merged main once, and main has moved on since.
+func TestBaseOfShallowClone(t *testing.T) {
+	r := newRepo(t, map[string]string{"a.toml": carts})
+	r.commit(map[string]string{"notes": "a change"})
+	r.git("checkout", "main")
+	r.commit(map[string]string{"a.toml": views})
+	r.git("checkout", "change")
+	r.git("merge", "main")
+	r.git("checkout", "main")
+	r.commit(map[string]string{"a.toml": carts})
+	origin, err := os.Getwd()
+	r.check(err)
+	t.Chdir(t.TempDir())
+	r.git("clone", "--depth=1", "--branch=change", "file://"+filepath.ToSlash(origin), ".")
+	if pairs, _ := r.load("a.toml"); pairs[0].Before.Scenario.Text != views {
+		t.Errorf("the base is not the commit that the branch has merged:\n%s", pairs[0].Before.Scenario.Text)
+	}
+}
+
+// calibrated returns a scenario that names a calibration, for which latency is a valid text.
+func calibrated(name string) string { return "calibration = '" + name + "'\n" + carts }
+
+const latency = "network.latency = '70us'\n"
+
+// A filter stands in for Git LFS, which would download each file.
+func TestBaseCopiesOnlyWhatIsRead(t *testing.T) {
+	r := newRepo(t, map[string]string{".gitattributes": "* filter=lfs", "a.toml": calibrated("lib/measured"),
+		"lib/measured": latency, "lib/video.mp4": "large", "other.toml": views})
+	log := filepath.Join(t.TempDir(), "log")
+	r.git("config", "filter.lfs.smudge", "echo %f >>'"+filepath.ToSlash(log)+"'; sed s/70us/80us/")
+	pairs, _ := r.load("a.toml")
+	r.check(pairs[0].Before.Err)
+	if got, _ := os.ReadFile(log); string(got) != "a.toml\nlib/measured\n" {
+		t.Errorf("the filter ran for:\n%s", got)
+	}
+	if got := pairs[0].Before.Scenario.Calibration.Text; !strings.Contains(got, "80us") {
+		t.Errorf("the base's calibration is %q, want the output of the filter", got)
+	}
+}
+
+func TestNamesNeedNotBeUTF8(t *testing.T) {
+	if err := os.Mkdir(filepath.Join(t.TempDir(), "caf\xe9"), 0o777); err != nil {
+		t.Skip(err)
+	}
+	r := newRepo(t, map[string]string{"a.toml": carts, "caf\xe9/menu/b.toml": views})
+	for pattern, want := range map[string]int{"a.toml": 1, "**/*.toml": 2} {
+		pairs, _ := r.load(pattern)
+		isCompared := func(p Pair) bool { return p.Before != nil && p.Before.Err == nil && p.After.Err == nil }
+		if len(pairs) != want || !isCompared(pairs[0]) || !isCompared(pairs[want-1]) {
+			t.Errorf("%s: got %+v, want %d that are compared", pattern, pairs, want)
+		}
+	}
+}
+
+// A version that is valid only in the working tree would turn the comparison off once it is merged.
+func TestBothTreesReadTheSame(t *testing.T) {
+	type files = map[string]string
+	r := newRepo(t, files{".gitignore": "ignored", "lib/m": latency, "lib/a.toml": carts})
+	dir, err := os.Getwd()
+	r.check(err)
+	isValid := map[string]bool{"plain.toml": true, "linked.toml": true, "absolute.toml": true, "link.toml": true}
+	r.commit(files{
+		"plain.toml": calibrated("lib/m"), "absolute.toml": calibrated(filepath.Join(dir, "lib/m")),
+		"linked.toml": calibrated("dir/m"), "dir": "-> lib/../lib", "link.toml": "-> dir/a.toml",
+
+		"untracked.toml": calibrated("ignored"), "ignored": latency,
+		"git.toml": calibrated(".git/m"), ".git/m": latency,
+		"detour.toml": calibrated("detour"), "detour": "-> .git/../lib/m",
+		"link-with-detour.toml": "-> .git/../lib/a.toml",
+		"loop.toml":             calibrated("loop"), "loop": "-> loop",
+		"sub/parent.toml": calibrated("../lib/m"),
+		"sub/escape.toml": calibrated("m"), "sub/m": "-> ../lib/m",
+		"disguised.toml": "-> lib/text", "lib/text": carts,
+	})
+	r.git("branch", "--force", "main")
+	pairs, _ := r.load("*.toml", "sub/*.toml")
+	for _, p := range pairs {
+		before, after := p.Before != nil && p.Before.Err == nil, p.After.Err == nil
+		if want := isValid[p.After.File]; before != want || after != want {
+			t.Errorf("%s is valid before: %v, and after: %v, want %v", p.After.File, before, after, want)
+		}
+	}
+}
+
+// An earlier step of the job writes a secret to a path at which the change has committed a link. The secret ends up in
+// a comment of a valid file, whose text a report would hold.
+func TestWritesThroughLinksAreNotRead(t *testing.T) {
+	type files = map[string]string
+	for name, change := range map[string]files{
+		"scenario":    {"c/a.toml": carts + "# ", "config/a.toml": "-> ../c/a.toml"},
+		"calibration": {"c/a.toml": calibrated("m"), "c/m": "# ", "config/a.toml": "-> ../c/m"},
+		"directory":   {"c/a.toml": carts + "# ", "config": "-> c"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			r := newRepo(t, change)
+			pairs, _ := r.load("c/a.toml")
+			r.check(pairs[0].After.Err)
+			file, err := os.OpenFile("config/a.toml", os.O_WRONLY|os.O_APPEND, 0)
+			r.check(err)
+			defer file.Close()
+			_, err = file.WriteString("PASSWORD=secret\n")
+			r.check(err)
+			if pairs, _ = r.load("c/a.toml"); pairs[0].After.Err == nil {
+				t.Error("the file was read")
+			}
+		})
+	}
+}
+
+// The scenario's text does not have the name of the recording, which Git does not track.
+func TestRecordingBehindLink(t *testing.T) {
+	const app = "[workload.app]\nkind = 'application'\nfile = 'link'\nrequests = 1\nrequest_rate = '1k/s'\n"
+	r := newRepo(t, map[string]string{"a.toml": app, "link": "-> build/traffic.csv", "test.sh": "true"})
+	head := r.open()
+	head.AddTest("build/traffic.csv")
+	base, err := head.Base(t.Context(), "main", t.TempDir())
+	r.check(err)
+	_, err = os.Stat(base.Path("test.sh"))
+	r.check(err)
+	change, err := Find(head, base, []string{"a.toml"})
+	r.check(err)
+	if !change.BaseReadsRecording(scenario.Options{}) {
+		t.Error("the test would not be recorded in the base")
+	}
+	for _, tree := range []*Tree{head, base} {
+		r.write(map[string]string{tree.Path("build/traffic.csv"): "time,command,key\n1,get,a\n"})
+	}
+	pairs, _ := change.Load(scenario.Options{})
+	for _, v := range []*Version{pairs[0].Before, pairs[0].After} {
+		if v.Err != nil || !v.ReadsRecording {
+			t.Errorf("got %+v, want a scenario that reads the recording", v)
+		}
+	}
+}
+
+func TestFilesThatTheUserAllows(t *testing.T) {
+	outside := filepath.Join(t.TempDir(), "m")
+	r := newRepo(t, map[string]string{"c/a.toml": calibrated("../m"), "c/b.toml": calibrated(outside), "m": latency})
+	r.write(map[string]string{outside: latency, "m": "# changed"})
+	head := r.open()
+	base, err := head.Base(t.Context(), "main", t.TempDir())
+	r.check(err)
+	for _, opts := range []scenario.Options{{AllowExternalFiles: true}, {Set: []string{"calibration=" + outside}}} {
+		for _, name := range []string{"c/a.toml", "c/b.toml"} {
+			if v := base.read(name, opts); v.Err != nil || v.Scenario.Calibration.Text != latency {
+				t.Errorf("%s with %+v: the base does not have its calibration: %v", name, opts, v.Err)
+			}
 		}
 	}
 }

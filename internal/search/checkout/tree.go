@@ -4,14 +4,11 @@
 package checkout
 
 import (
-	"bytes"
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"io/fs"
 	"os"
-	"os/exec"
 	"path"
 	"path/filepath"
 	"slices"
@@ -19,100 +16,92 @@ import (
 
 	"github.com/bmatcuk/doublestar/v4"
 
-	"hotslot/internal/scenario"
 	"hotslot/internal/system/confine"
-	"hotslot/internal/system/subprocess"
 )
 
 // A Tree is one version of the files of a repository. Its methods take and return names that are relative to Dir.
 type Tree struct {
-	Dir    string // the working directory, or its counterpart in a copy of another version
-	Commit string // hash of that version; empty for the working tree
+	Dir    string // the working directory, or its counterpart in the directory that a commit is checked out to
+	Commit string // hash of that commit; empty for the working tree
 
-	top    string // the repository's top-level directory, relative to Dir
-	prefix string // Dir, relative to the top-level directory
+	top       string // the repository's top-level directory, relative to Dir
+	prefix    string // Dir, relative to the top-level directory
+	git       git    // uses the index and the directory of this tree
+	tracked   index
+	linked    []fs.FileInfo // the files that the tracked links of the working tree lead to
+	recording string        // the test's; empty without a test
 }
 
-// Open returns the working tree that contains the working directory.
+// Open returns the working tree that contains the working directory. The tree works until ctx is done.
 func Open(ctx context.Context) (*Tree, error) {
-	prefix, err := git(ctx, nil, "rev-parse", "--show-prefix")
+	git := newGit(ctx)
+	prefix, err := git("rev-parse", "--show-prefix")
 	if err != nil {
 		return nil, err
 	}
 	top := strings.Repeat("../", strings.Count(prefix, "/"))
-	return &Tree{Dir: ".", top: path.Clean(top), prefix: path.Clean(prefix)}, nil
-}
-
-// Base copies the version on which the working tree is based into scratch, an empty directory. That is the last
-// commit that HEAD shares with revision or, if the history does not show one, revision itself. A revision that
-// the repository lacks is fetched from origin.
-func (t *Tree) Base(ctx context.Context, revision, scratch string) (*Tree, error) {
-	commit, err := resolve(ctx, revision)
-	if err != nil {
+	t := &Tree{Dir: ".", top: path.Clean(top), prefix: path.Clean(prefix), git: git}
+	if t.tracked, err = readIndex(git); err != nil {
 		return nil, err
 	}
-	// Otherwise, what others have merged since would look like a part of this change, in reverse.
-	if shared, err := git(ctx, nil, "merge-base", commit, "HEAD"); err == nil {
-		commit = shared
+	for name, e := range t.tracked {
+		if !isLink(e) {
+			continue
+		}
+		if to, err := os.Stat(t.diskPath(name)); err == nil {
+			t.linked = append(t.linked, to)
+		}
+	}
+	return t, nil
+}
+
+// Base returns the version on which the working tree is based: the last commit that HEAD shares with revision.
+// Otherwise, what others have merged since would look like a part of this change, in reverse.
+//
+// The names of its files come from Git. A file is checked out below scratch, an empty directory, when it is read.
+// If t has a test, which may need any file, all are checked out at once.
+func (t *Tree) Base(ctx context.Context, revision, scratch string) (*Tree, error) {
+	commit, err := t.git.mergeBase(revision)
+	if err != nil {
+		return nil, err
 	}
 	scratch, err = filepath.Abs(scratch)
 	if err != nil {
 		return nil, err
 	}
-	// Every file is needed, because the application's test may run there.
 	files := filepath.Join(scratch, "base")
 	if err := os.Mkdir(files, 0o777); err != nil {
 		return nil, err
 	}
-	// With a work tree of its own, the copy is not subject to the .gitattributes of the change.
-	env := []string{"GIT_INDEX_FILE=" + filepath.Join(scratch, "index"), "GIT_WORK_TREE=" + files}
-	if _, err := git(ctx, env, "read-tree", "--no-sparse-checkout", commit); err != nil {
+	// With a work tree of its own, the base is not subject to the .gitattributes of the change.
+	git := newGit(ctx, "GIT_INDEX_FILE="+filepath.Join(scratch, "index"), "GIT_WORK_TREE="+files)
+	if _, err := git("read-tree", "--no-sparse-checkout", commit); err != nil {
 		return nil, err
 	}
-	if _, err := git(ctx, env, "checkout-index", "--all"); err != nil {
+	base := &Tree{Dir: filepath.Join(files, t.prefix), Commit: commit, top: t.top, prefix: t.prefix, git: git}
+	if base.tracked, err = readIndex(git); err != nil {
 		return nil, err
 	}
-	return &Tree{Dir: filepath.Join(files, t.prefix), Commit: commit, top: t.top, prefix: t.prefix}, nil
+	if t.recording != "" {
+		base.AddTest(t.recording)
+		if _, err := git("checkout-index", "--all"); err != nil {
+			return nil, err
+		}
+	}
+	return base, nil
 }
 
-// resolve returns the hash of a commit, after fetching it if necessary.
-func resolve(ctx context.Context, revision string) (string, error) {
-	parse := func(revision string) (string, error) {
-		return git(ctx, nil, "rev-parse", "--verify", "--end-of-options", revision+"^{commit}")
+// AddTest declares that a test will run in t and in its base, and names its recording. Scenarios may name that file as
+// if Git tracked it.
+func (t *Tree) AddTest(recording string) {
+	t.recording = recording
+	if t.contains(recording) {
+		t.tracked.add(t.fromTop(recording), 0)
 	}
-	if commit, err := parse(revision); err == nil {
-		return commit, nil
-	}
-	fetch := []string{"fetch", "--quiet", "--no-recurse-submodules"}
-	// A depth would make a developer's complete clone shallow.
-	if isShallow, _ := git(ctx, nil, "rev-parse", "--is-shallow-repository"); isShallow == "true" {
-		fetch = append(fetch, "--depth=1")
-	}
-	if _, err := git(ctx, nil, append(fetch, "--", "origin", strings.TrimPrefix(revision, "origin/"))...); err != nil {
-		return "", fmt.Errorf("%s is not a branch, tag or commit here, and fetching it failed: %w", revision, err)
-	}
-	return parse("FETCH_HEAD")
-}
-
-// git runs Git with additional environment variables, and returns its output without the final newline.
-func git(ctx context.Context, env []string, args ...string) (string, error) {
-	var out, messages bytes.Buffer
-	// Otherwise, committed files could make the working directory pass for a repository, whose hooks Git would run.
-	cmd := exec.CommandContext(ctx, "git", append([]string{"-c", "safe.bareRepository=explicit"}, args...)...)
-	cmd.Env = slices.Concat(os.Environ(), env, []string{"GIT_TERMINAL_PROMPT=0"})
-	cmd.Stdout, cmd.Stderr = &out, &messages
-	if err := subprocess.Run(cmd); err != nil {
-		first, _, _ := strings.Cut(strings.TrimSpace(messages.String()), "\n")
-		return "", fmt.Errorf("git: %s", cmp.Or(strings.TrimPrefix(first, "fatal: "), err.Error()))
-	}
-	return strings.TrimSuffix(out.String(), "\n"), nil
 }
 
 // Path returns the path of a file for the operating system.
 func (t *Tree) Path(name string) string { return filepath.Join(t.Dir, name) }
-
-// files returns the files of the tree, by their names from the top-level directory.
-func (t *Tree) files() confine.Dir { return confine.Dir(t.Path(t.top)) }
 
 // fromTop returns the name of a file from the top-level directory. It starts with ".." if the file is outside.
 func (t *Tree) fromTop(name string) string { return path.Join(t.prefix, filepath.ToSlash(name)) }
@@ -128,12 +117,18 @@ func Relative(name string) string {
 	return path.Clean(filepath.ToSlash(name))
 }
 
+// find returns the file that a name leads to.
+func (t *Tree) find(name string) (target, error) {
+	found, err := t.resolve(".", t.fromTop(name))
+	if errors.Is(err, confine.ErrOutside) {
+		err = errOutside(name)
+	}
+	return found, err
+}
+
 // stat returns an error if the tree does not have the named file.
 func (t *Tree) stat(name string) error {
-	_, err := t.files().Stat(t.fromTop(name))
-	if errors.Is(err, confine.ErrOutside) {
-		return errOutside(name)
-	}
+	_, err := t.find(name)
 	return err
 }
 
@@ -154,12 +149,8 @@ func (t *Tree) glob(pattern string) (names []string, err error) {
 	} else if err != nil {
 		return nil, err
 	}
-	files, err := fs.Sub(t.files(), t.fromTop(dir))
-	if err != nil {
-		return nil, err
-	}
 	// Links to directories could form a loop, or make the tree exponentially large.
-	matches, err := doublestar.Glob(files, rest,
+	matches, err := doublestar.Glob(listing{t, t.fromTop(dir)}, rest,
 		doublestar.WithNoFollow(), doublestar.WithNoHidden(), doublestar.WithFailOnIOErrors())
 	switch {
 	case errors.Is(err, confine.ErrOutside):
@@ -174,37 +165,11 @@ func (t *Tree) glob(pattern string) (names []string, err error) {
 	return slices.Compact(names), nil
 }
 
-// read loads a scenario, which can in turn read only the files in its own directory.
-func (t *Tree) read(ctx context.Context, name string, opts scenario.Options) *Version {
-	v := &Version{File: name, Err: t.stat(name)}
-	if v.Err == nil && t.Commit == "" && t.firstLink(name) != "" {
-		v.Err = t.checkTargetIsTracked(ctx, name)
-	}
-	if v.Err == nil {
-		v.Scenario, v.Err = scenario.Read(t.Path(name), opts)
-	}
-	return v
-}
-
-// checkTargetIsTracked returns an error unless a path with links leads to a file that Git tracks. Any other could be a
-// secret that an earlier step of the job has written, which an error would quote.
-func (t *Tree) checkTargetIsTracked(ctx context.Context, name string) error {
-	target, err := filepath.EvalSymlinks(t.Path(name))
-	if err != nil {
-		return err
-	}
-	if tracked, _ := git(ctx, nil, "ls-files", "--", ":(literal)"+target); tracked == "" {
-		return fmt.Errorf("%s is a link to a file that Git does not track. Add that file, or remove the link", name)
-	}
-	return nil
-}
-
-// isInSubmodule reports whether a file that the copy of a commit lacks would be in one of its submodules. They are the
-// only empty directories in the copy.
+// isInSubmodule reports whether a file would be in one of the tree's submodules.
 func (t *Tree) isInSubmodule(name string) bool {
-	for dir := path.Dir(t.fromTop(name)); dir != "."; dir = path.Dir(dir) {
-		if entries, err := fs.ReadDir(t.files(), dir); err == nil {
-			return len(entries) == 0
+	for dir := path.Dir(t.fromTop(name)); t.contains(name) && dir != "."; dir = path.Dir(dir) {
+		if t.tracked[dir].isSubmodule() {
+			return true
 		}
 	}
 	return false
@@ -214,8 +179,7 @@ func (t *Tree) isInSubmodule(name string) bool {
 // path that is in the tree has none.
 func (t *Tree) firstLink(name string) (link string) {
 	for rest := t.fromTop(name); t.contains(name) && rest != "."; rest = path.Dir(rest) {
-		info, err := os.Lstat(filepath.Join(t.Path(t.top), rest))
-		if err == nil && info.Mode()&(fs.ModeSymlink|fs.ModeIrregular) != 0 { // A junction of Windows is irregular.
+		if info, err := t.lstat(rest); err == nil && isLink(info) {
 			link = rest
 		}
 	}
@@ -233,16 +197,18 @@ func (t *Tree) CheckNoLinks(name string) error {
 
 // CheckOutput returns an error if a commit could have planted something in a directory of the working tree, or could
 // redirect what is written there.
-func (t *Tree) CheckOutput(ctx context.Context, name string) error {
+func (t *Tree) CheckOutput(name string) error {
 	if err := t.CheckNoLinks(name); err != nil || !t.contains(name) {
 		return err
 	}
-	// Some file systems ignore case.
-	tracked, err := git(ctx, nil, "ls-files", "--", ":(literal,icase)"+name)
-	if tracked != "" {
-		return fmt.Errorf("the repository has files in %s. Remove them from Git, or choose another directory", name)
+	dir := strings.ToLower(t.fromTop(name)) // Some file systems ignore case.
+	for tracked, e := range t.tracked {
+		tracked = strings.ToLower(tracked)
+		if dir == tracked || e.isSubmodule() && strings.HasPrefix(dir, tracked+"/") {
+			return fmt.Errorf("the repository has files in %s. Remove them from Git, or choose another directory", name)
+		}
 	}
-	return err
+	return nil
 }
 
 // contains reports whether a name is in the tree, unless links lead elsewhere.
