@@ -2,6 +2,7 @@ package reports
 
 import (
 	"cmp"
+	"fmt"
 	"io"
 	"slices"
 	"strings"
@@ -15,6 +16,9 @@ import (
 // is therefore the verdict on all of them. There must be at least one.
 func Branch(b *result.Branch) *doc.Document {
 	d := branchScenario(b, &b.Scenarios[0])
+	if b.Base != "" {
+		d.Subtitle = strings.TrimPrefix(fmt.Sprintf("%s · base %.10s", d.Subtitle, b.Base), " · ")
+	}
 	for i := range b.Scenarios[1:] {
 		d.Add(doc.Block{Nested: branchScenario(b, &b.Scenarios[1+i])})
 	}
