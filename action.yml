@@ -9,7 +9,9 @@ inputs:
     description: Scenario files or glob patterns, separated by spaces or one per line.
     required: true
   base:
-    description: Branch or commit to compare with. An empty string only runs the scenarios.
+    description: >-
+      Branch or commit to compare with. By default, GitHub's merge of a pull request is compared with the commit that
+      it was merged into. An empty string only runs the scenarios.
     default: ${{ github.event.pull_request.base.sha }}
   max-regression:
     description: How much worse than in the base a metric may get.
@@ -94,6 +96,7 @@ runs:
       env:
         HOTSLOT_SCENARIOS: ${{ inputs.scenarios }}
         HOTSLOT_BASE: ${{ inputs.base }}
+        HOTSLOT_DEFAULT_BASE: ${{ github.event.pull_request.base.sha }}
         HOTSLOT_MAX_REGRESSION: ${{ inputs.max-regression }}
         HOTSLOT_FAIL_ON_WARNINGS: ${{ inputs.fail-on-warnings }}
         HOTSLOT_MAX_TIME: ${{ inputs.max-time }}
@@ -107,6 +110,11 @@ runs:
         reports=$(mktemp -d "$RUNNER_TEMP/hotslot.XXXXXX")
         echo "reports=$reports" >>"$GITHUB_OUTPUT"
         trap 'cat "$reports/summary.md" >>"$GITHUB_STEP_SUMMARY" || true' EXIT
+        # The event's base can be older than the first parent of GitHub's merge. Only cat-file shows that at depth 1.
+        if [[ $HOTSLOT_BASE == "$HOTSLOT_DEFAULT_BASE" && $GITHUB_REF == refs/pull/*/merge ]] &&
+          git merge-base --is-ancestor "$GITHUB_SHA" HEAD 2>/dev/null; then
+          HOTSLOT_BASE=$(git cat-file commit "$GITHUB_SHA" | sed -n '2s/^parent //p')
+        fi
         if [[ $HOTSLOT_SCENARIOS == *$'\n'?* ]]; then IFS=$'\n'; fi
         read -rd '' -a args <<<"$HOTSLOT_SCENARIOS" || true
         if [[ -n $HOTSLOT_TEST_COMMAND ]]; then

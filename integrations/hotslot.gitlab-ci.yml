@@ -58,7 +58,9 @@ hotslot:
         args+=(--server "${HOTSLOT_SERVER:-redis://localhost:6379}" --recording "${HOTSLOT_RECORDING:-traffic.csv}")
         args+=(-- bash -eo pipefail -c "$HOTSLOT_TEST_COMMAND")
       fi
-      "$binary" compare --base "${HOTSLOT_BASE:-${CI_MERGE_REQUEST_DIFF_BASE_SHA:-none}}" --out hotslot-reports \
+      # Only merged results and merge trains have the first variable. It is the commit that GitLab has merged into.
+      base=${CI_MERGE_REQUEST_TARGET_BRANCH_SHA:-${CI_MERGE_REQUEST_DIFF_BASE_SHA:-none}}
+      "$binary" compare --base "${HOTSLOT_BASE:-$base}" --out hotslot-reports \
         --max-regression "${HOTSLOT_MAX_REGRESSION:-5%}" --fail-on-warnings="${HOTSLOT_FAIL_ON_WARNINGS:-false}" \
         --max-time "${HOTSLOT_MAX_TIME:-30m}" ${HOTSLOT_MAX_MEMORY:+"--max-memory=$HOTSLOT_MAX_MEMORY"} "${args[@]}"
   after_script:

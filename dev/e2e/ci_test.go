@@ -54,6 +54,7 @@ type runner struct {
 	dir, temp, api string
 	artifacts      string // a directory with a subdirectory for each artifact, shared by the jobs of a workflow
 	token          string // the value of github.token
+	merge, base    string // github.sha and the base in the event; empty if they do not matter
 
 	// The outcome of the latest action.
 	status       int
@@ -75,6 +76,7 @@ func (r *runner) use(t *testing.T, path string, inputs map[string]string) {
 	context := map[string]string{
 		"github.event.pull_request.number": "7", "github.workflow": "CI", "github.job": "a",
 		"github.token": r.token, "runner.temp": r.temp, "!cancelled()": "true",
+		"github.event.pull_request.base.sha": r.base,
 	}
 	expand := func(s string) string {
 		return regexp.MustCompile(`\$\{\{ (\S+) \}\}`).ReplaceAllStringFunc(s, func(e string) string {
@@ -96,6 +98,7 @@ func (r *runner) use(t *testing.T, path string, inputs map[string]string) {
 		env := []string{
 			"GITHUB_ACTION_PATH=" + filepath.Join(root(t), path), "RUNNER_TEMP=" + r.temp, "GITHUB_OUTPUT=" + output,
 			"GITHUB_STEP_SUMMARY=" + r.summary, "GITHUB_API_URL=" + r.api, "GITHUB_REPOSITORY=acme/shop",
+			"GITHUB_REF=refs/pull/7/merge", "GITHUB_SHA=" + r.merge,
 		}
 		for name, value := range s.Env {
 			env = append(env, name+"="+expand(value))
