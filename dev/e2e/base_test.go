@@ -29,7 +29,7 @@ const history = `git init -q -b main; git config user.name test; git config user
 func TestBase(t *testing.T) {
 	origin, binary := t.TempDir(), filepath.Join(t.TempDir(), "simulate")
 	mustShell(t, root(t), `go build -o "$BINARY" ./cmd/simulate`, "BINARY="+binary)
-	writeFile(t, origin, "sessions.toml", sessions)
+	writeFile(t, origin, "a.toml", "invalid") // The summary names the base all the same, and nothing is simulated.
 	mustShell(t, origin, history)
 	hash := func(tag string) string {
 		return strings.TrimSpace(mustShell(t, origin, "git rev-parse refs/tags/"+tag))
