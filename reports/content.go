@@ -3,7 +3,6 @@ package reports
 import (
 	"math"
 	"slices"
-	"strings"
 
 	"hotslot/internal/metric"
 	"hotslot/internal/text"
@@ -88,8 +87,8 @@ func p99Limit(s *result.Strategy) float64 {
 
 // A Recommendation is a mitigation suggested by the advise command.
 type Recommendation struct {
-	Summary  string `json:"summary"`
-	Settings string `json:"settings"` // TOML to add to the scenario
+	Summary string     `json:"summary"`
+	Code    []doc.Line `json:"code"` // to paste, each with a label that says where
 }
 
 // NewContent returns the content of the HTML report for r.
@@ -165,10 +164,16 @@ func NewAdviceContent(a *result.Advice) *Content {
 	c.Opening = pageLines(adviceProblemLines(a, false))
 	c.Closing = pageLines(append(recommendationLines(a), adviceSLOLines(a)...))
 	for _, m := range a.Mitigations {
-		if r.Strategy(m.Name) != nil {
-			summary := strings.TrimSpace(optionSummary(a, m) + " " + HowTo(a.Provider, m))
-			c.Recommendations = append(c.Recommendations, Recommendation{summary, m.Settings})
+		if r.Strategy(m.Name) == nil {
+			continue
 		}
+		option := Recommendation{Summary: optionSummary(a, m)}
+		for _, b := range codeBlocks(a.Provider, m) {
+			if b.Code != "" {
+				option.Code = append(option.Code, line(b.Paragraph.Text, b.Code))
+			}
+		}
+		c.Recommendations = append(c.Recommendations, option)
 	}
 	if a.Partial {
 		c.Partial = interruptedSearch

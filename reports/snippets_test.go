@@ -12,13 +12,10 @@ import (
 func TestCodeBlocks(t *testing.T) {
 	m := result.Mitigation{
 		Name: "fix", Library: "lib", Directives: []string{"hz 20", "sentinel parallel-syncs mymaster 2"},
-		Options: []string{"Options.builder().enableAdaptiveRefreshTrigger(MOVED).b(2)", "PoolSize: 2", "// call c()"},
+		Options: []string{"options.ReadTimeout = 500 * time.Millisecond", "// call c()"},
 	}
 	const want = `For fix, in lib:
-Options.builder()
-    .enableAdaptiveRefreshTrigger(MOVED)
-    .b(2)
-PoolSize: 2,
+options.ReadTimeout = 500 * time.Millisecond
 // call c()
 
 For fix, in redis.conf:

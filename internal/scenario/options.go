@@ -36,45 +36,39 @@ func (s *Settings) LibraryName() string {
 	return name
 }
 
-// LibraryOptions returns the options with which the client library makes the changes that led to s, and the settings
-// for which it has none. A change that only returns to one of the defaults needs no option.
-func (s *Settings) LibraryOptions(changes, defaults patch.Patch) (options, lacking []string) {
+// LibraryOptions returns the lines of code with which the client library makes the changes that led to s, and the
+// client settings for which it has no option. A change that only returns to one of the defaults needs none.
+func (s *Settings) LibraryOptions(changes, defaults patch.Patch) (lines, lacking []string) {
+	if s.Client.Library == "" {
+		return nil, nil
+	}
 	for _, c := range changes {
-		if s.Client.Library == "" || Takes(c.Path) != result.TakesClient || slices.Contains(outsideTheLibrary, c.Path) {
+		option, ok := s.LibraryOption(c.Path)
+		if ok {
+			for line := range strings.SplitSeq(s.optionsHeading()+"\n"+option, "\n") {
+				lines = appendNew(lines, line)
+			}
 			continue
 		}
-		if option, ok := s.LibraryOption(c.Path); ok {
-			options = appendNew(options, option)
-		} else if c.Value != patch.Default && !slices.Contains(defaults.Strings(), c.String()) {
+		isDefault := c.Value == patch.Default || slices.Contains(defaults.Strings(), c.String())
+		if Takes(c.Path) == result.TakesClient && !slices.Contains(outsideTheLibrary, c.Path) && !isDefault {
 			lacking = appendNew(lacking, string(c.Path))
 		}
 	}
-	return options, lacking
+	return lines, lacking
 }
 
-// ChainOptions returns options in the form in which to show them: without repeated parts, and with all calls on the
-// same builder in one chain, as in "Options.builder().a(1).b(2)".
-func ChainOptions(options []string) (chained []string) {
-	const start = ".builder()"
-	var parts []string
-	for _, option := range options {
-		for part := range strings.SplitSeq(option, "; ") {
-			parts = appendNew(parts, part)
+// headingKey is the entry of options.txt that says where the options of a library go.
+const headingKey = "heading"
+
+// optionsHeading returns the comment that comes before the options of the library of s, or "" if there is none.
+func (s *Settings) optionsHeading() string {
+	for _, entries := range s.optionTables() {
+		if slices.Contains(entries.keys, headingKey) {
+			return entries.text(headingKey)
 		}
 	}
-	chains := map[string]int{} // indexes in chained, by the type that is built
-	for _, part := range parts {
-		built, calls, hasBuilder := strings.Cut(part, start)
-		if i, ok := chains[built]; ok {
-			chained[i] += calls
-			continue
-		}
-		if hasBuilder && !strings.Contains(built, "(") { // The builder is not an argument of another call.
-			chains[built] = len(chained)
-		}
-		chained = append(chained, part)
-	}
-	return chained
+	return ""
 }
 
 // appendNew appends s to all, unless it is empty or already there.
@@ -85,8 +79,8 @@ func appendNew(all []string, s string) []string {
 	return append(all, s)
 }
 
-// LibraryOption returns how to give the client setting at path the value that it has in s, in the library of s, as a
-// short piece of that library's own syntax, such as "ReadTimeout: 500 * time.Millisecond" or "socket_timeout=0.5".
+// LibraryOption returns how to give the client setting at path the value that it has in s, in the library of s, as
+// lines of code, such as "options.ReadTimeout = 500 * time.Millisecond" or "socket_timeout=0.5,".
 // It reports false if s names no library, or the library has no such option or does not accept that value.
 //
 // The path is that of a single value, such as "client.pool.wait_timeout", "client.refresh_on.TIMEOUT" or

@@ -34,56 +34,56 @@ func lastPath(changes string) patch.Path {
 
 func TestLibraryOption(t *testing.T) {
 	for _, c := range []struct{ library, changes, want string }{
-		{"go-redis", "client.timeout=500ms", "ReadTimeout: 500 * time.Millisecond"},
-		{"go-redis", "client.timeout=0", "ReadTimeout: -1"},
+		{"go-redis", "client.timeout=500ms", "options.ReadTimeout = 500 * time.Millisecond"},
+		{"go-redis", "client.timeout=0", "options.ReadTimeout = -1"},
 		{"go-redis", "client.pool.wait_timeout=0", ""}, // 0 selects the default
-		{"go-redis", "client.retry_backoff=1ms", "MinRetryBackoff: 500 * time.Microsecond"},
-		{"go-redis", "client.max_attempts=0; client.retries=10", "MaxRedirects: 10"},
-		{"go-redis", "client.retries=10; client.max_attempts=0", "MaxRedirects: 10"},
-		{"go-redis", "client.retries=10; client.max_attempts=8", "MaxRedirects: 7"},
-		{"go-redis", "client.max_attempts=8; client.retries=10", "MaxRedirects: 7"},
+		{"go-redis", "client.retry_backoff=1ms", "options.MinRetryBackoff = 500 * time.Microsecond"},
+		{"go-redis", "client.max_attempts=0; client.retries=10", "options.MaxRedirects = 10"},
+		{"go-redis", "client.retries=10; client.max_attempts=0", "options.MaxRedirects = 10"},
+		{"go-redis", "client.retries=10; client.max_attempts=8", "options.MaxRedirects = 7"},
+		{"go-redis", "client.max_attempts=8; client.retries=10", "options.MaxRedirects = 7"},
 		{"go-redis", "client.retries=0", ""}, // it would also stop following redirections
-		{"go-redis", "cluster.kind=sentinel; cluster.primaries=1; client.retries=0", "MaxRetries: -1"},
-		{"go-redis", "proxy.pods=2; client.retries=2", "MaxRetries: 2"},
-		{"go-redis", "client.read_from=replica; workload.w.read_from=any", "RouteRandomly: true"},
+		{"go-redis", "cluster.kind=sentinel; cluster.primaries=1; client.retries=0", "options.MaxRetries = -1"},
+		{"go-redis", "proxy.pods=2; client.retries=2", "options.MaxRetries = 2"},
+		{"go-redis", "client.read_from=replica; workload.w.read_from=any", "options.RouteRandomly = true"},
 		{"go-redis", "client.read_from=az-affinity", ""},
 		{"go-redis", "client.refresh_on.TIMEOUT=0s",
 			"// call ReloadState(ctx) after a connection error, a timeout or CLUSTERDOWN, " +
 				"in a hook added with OnNewNode"},
 		{"go-redis", "client.refresh_on.MOVED=never", ""},
-		{"go-redis", "client.pool.connect_retries=0", "DialerRetries: 1"},
+		{"go-redis", "client.pool.connect_retries=0", "options.DialerRetries = 1"},
 		{"go-redis@9.7.3", "client.pool.connect_retries=2", ""},
-		{"go-redis@9.7.3", "client.connections=20", "PoolSize: 20"},
-		{"rueidis", "client.connections=4", "PipelineMultiplex: 2"},
+		{"go-redis@9.7.3", "client.connections=20", "options.PoolSize = 20"},
+		{"rueidis", "client.connections=4", "options.PipelineMultiplex = 2"},
 		{"rueidis", "client.connections=3", ""},
-		{"rueidis", "client.pipelined=false; client.connections=3", "BlockingPoolSize: 3"},
-		{"ioredis", "client.retry_delays.MOVED=50ms", "retryDelayOnMoved: 50"},
+		{"rueidis", "client.pipelined=false; client.connections=3", "options.BlockingPoolSize = 3"},
+		{"ioredis", "client.retry_delays.MOVED=50ms", "options.retryDelayOnMoved = 50;"},
 		{"ioredis", "client.retry_delays.MOVED=uniform(1ms, 99ms)", ""},
 		{"ioredis", "client.retry_backoff_max=2s", ""}, // its delay cannot grow
-		{"ioredis", `client.retry_on=["TRYAGAIN", "CONNECTION"]`, "retryDelayOnClusterDown: 0"},
-		{"node-redis", "client.refresh_on.CONNECTION=1s", "topologyRefreshOnReconnectionAttemptStrategy: 1000"},
+		{"ioredis", `client.retry_on=["TRYAGAIN", "CONNECTION"]`, "options.retryDelayOnClusterDown = 0;"},
+		{"node-redis", "client.refresh_on.CONNECTION=1s",
+			"options.topologyRefreshOnReconnectionAttemptStrategy = 1000;"},
 		{"node-redis@4", "client.refresh_on.CONNECTION=1s", ""},
 		{"node-redis", "client.read_from=replica", ""},
-		{"valkey-glide", "client.refresh_interval=5s", "periodicChecks: { duration_in_sec: 5 }"},
+		{"valkey-glide", "client.refresh_interval=5s", "options.periodicChecks = { duration_in_sec: 5 };"},
 		{"valkey-glide", "client.refresh_interval=500ms", ""},
-		{"redis-py", "client.timeout=500ms", "socket_timeout=0.5"},
-		{"redis-py", "client.refresh_on.MOVED=every 3rd", "reinitialize_steps=3"},
+		{"redis-py", "client.timeout=500ms", "socket_timeout=0.5,"},
+		{"redis-py", "client.refresh_on.MOVED=every 3rd", "reinitialize_steps=3,"},
 		{"redis-py", "client.refresh_on.MOVED=every 3rd of a command", ""},
 		{"redis-py", "client.retry_backoff=100ms", ""},
 		{"redis-py", "client.cache.entries=100", ""},
 		{"redis-py", "workload.w.cache.invalidate=tracking; workload.w.cache.entries=100",
-			"protocol=3, cache_config=CacheConfig(max_size=100)"},
-		{"redis-py", "client.connections=3; client.pool.blocking=true",
-			"RedisCluster.from_url(url, connection_pool_class=BlockingConnectionPool, " +
-				"max_connections=3, timeout=None)"},
+			"protocol=3,\ncache_config=CacheConfig(max_size=100),"},
+		{"redis-py", "proxy.pods=2; client.connections=3; client.pool.blocking=true",
+			"# use a BlockingConnectionPool as the connection_pool\nmax_connections=3,\ntimeout=None,"},
 		{"redis-py@4", "client.pool.blocking=true", ""},
-		{"redis-py@4", "client.retries=19", "cluster_error_retry_attempts=4"},
-		{"jedis", "client.max_attempts=9; client.retries=8", "RedisClusterClient.builder().maxAttempts(9)"},
+		{"redis-py@4", "client.retries=19", "cluster_error_retry_attempts=4,"},
+		{"jedis", "client.max_attempts=9; client.retries=8", "clientBuilder.maxAttempts(9);"},
 		{"jedis", "client.timeout=1500us", ""},
 		{"lettuce@6", "client.refresh_on.MOVED=0s",
-			"ClusterTopologyRefreshOptions.builder().enableAdaptiveRefreshTrigger(MOVED_REDIRECT)"},
+			"clusterTopologyRefreshOptionsBuilder.enableAdaptiveRefreshTrigger(MOVED_REDIRECT);"},
 		{"lettuce", "client.retries=3", ""},
-		{"redisson", "client.retries=0", "setRetryAttempts(0)"},
+		{"redisson", "client.retries=0", "serversConfig.setRetryAttempts(0);"},
 		{"redisson", "node.io_threads=2", ""},
 	} {
 		s := settingsWith(t, "client.library="+c.library+"; "+c.changes)
@@ -96,30 +96,41 @@ func TestLibraryOption(t *testing.T) {
 	}
 }
 
-// Each call is on the builder that has it, and the calls on one builder form one expression.
-func TestOptionsOfSeveralBuilders(t *testing.T) {
+// The lines of several options can be pasted together: none is repeated, and none undoes another.
+func TestOptionsCombine(t *testing.T) {
 	for changes, want := range map[string][]string{
-		"lettuce; client.refresh_interval=5s; client.close_stale_connections=true; client.refresh_sources=2; " +
-			"client.when_disconnected=connect": {
-			"ClusterTopologyRefreshOptions.builder().enablePeriodicRefresh(Duration.ofMillis(5000))" +
-				".dynamicRefreshSources(false)",
-			"ClusterClientOptions.builder().nodeFilter(node -> !node.is(FAIL) && !node.is(EVENTUAL_FAIL))" +
-				".disconnectedBehavior(REJECT_COMMANDS)",
-			"// use 2 of the nodes as seeds",
+		"node-redis; client.when_disconnected=connect; client.retry_backoff=1s; client.retry_backoff_max=4s": {
+			"options.defaults = { ...options.defaults, disableOfflineQueue: true };",
+			"options.defaults = { ...options.defaults, socket: { ...options.defaults?.socket, " +
+				"reconnectStrategy: n => Math.min(1000 * 2 ** n, 4000) } };",
 		},
-		"jedis; client.timeout=1s; client.deadline=3s; client.pool.connect_timeout=1s; client.refresh_interval=9s": {
-			"DefaultJedisClientConfig.builder().socketTimeoutMillis(1000).connectionTimeoutMillis(1000)",
-			"RedisClusterClient.builder().maxTotalRetriesDuration(Duration.ofMillis(3000))" +
-				".topologyRefreshPeriod(Duration.ofMillis(9000))",
+		"redis-py; client.timeout=1s; client.connections=20; client.pool.blocking=true": {
+			"# arguments of the client or, if you pass it a connection_pool, of that pool",
+			"socket_timeout=1,",
+			"max_connections=20,",
+			"# create the client with RedisCluster.from_url, or it ignores the class of the pool",
+			"connection_pool_class=BlockingConnectionPool,",
+			"timeout=None,",
+		},
+		"redis-py; node.io_threads=2": nil,
+		// A cache takes a change to the application, which the library can still help with.
+		"rueidis; client.timeout=1s; client.cache.entries=9; client.cache.invalidate=tracking; client.cache.ttl=5s": {
+			"options.ConnWriteTimeout = 1 * time.Second",
+			"// call DoCache instead of Do",
+			"// pass 5 * time.Second to DoCache as the TTL",
+		},
+		"jedis; client.timeout=1s; client.deadline=3s": {
+			"clientConfigBuilder.socketTimeoutMillis(1000);",
+			"clientBuilder.maxTotalRetriesDuration(Duration.ofMillis(3000));",
 		},
 	} {
 		var set patch.Patch
 		for _, change := range strings.Split(changes, "; ")[1:] {
 			set = set.Set(lastPath(change), 1)
 		}
-		options, _ := settingsWith(t, "client.library="+changes).LibraryOptions(set, nil)
-		if got := ChainOptions(options); !slices.Equal(got, want) {
-			t.Errorf("%s:\ngot  %q\nwant %q", changes, got, want)
+		got, lacking := settingsWith(t, "client.library="+changes).LibraryOptions(set, nil)
+		if !slices.Equal(got, want) || lacking != nil {
+			t.Errorf("%s:\ngot  %q, without %q\nwant %q", changes, got, lacking, want)
 		}
 	}
 }
@@ -134,7 +145,9 @@ type optionEntry struct {
 func optionEntries(release string) (all []optionEntry) {
 	for _, leaf := range libraryOptions().get(release).leaves() {
 		keys := append([]string{""}, leaf.Path.Keys()...)
-		all = append(all, optionEntry{keys[len(keys)-2], keys[len(keys)-1], leaf.Value.(string)})
+		if key := keys[len(keys)-1]; key != headingKey {
+			all = append(all, optionEntry{keys[len(keys)-2], key, leaf.Value.(string)})
+		}
 	}
 	return all
 }
@@ -227,6 +240,9 @@ Words in capitals, such as MILLISECONDS, stand for the setting's value. REPEATS 
 redirections together, and ATTEMPTS also counts the first attempt. If several rows match, one for your deployment takes
 precedence, and otherwise the first. Clients of a proxy or of client-sharded servers count as standalone. For
 valkey-glide, the names are those of the Node.js package.
+
+In Go, JavaScript and Java, an option is a statement that changes the options or the builder from which you create
+the client. In Python it is a keyword argument of the client or, if you pass the client a connection pool, of that pool.
 `)
 	names := map[string]string{
 		"n": "N", "count": "N", "n+1": "N + 1", "rounds": "N / 5 + 1", "log2": "LOG2(N)", "repeats": "REPEATS",
@@ -244,6 +260,7 @@ valkey-glide, the names are those of the Node.js package.
 				}
 				return names[placeholder]
 			}) + "`"
+			option = strings.ReplaceAll(option, "\n", "`<br>`")
 			if e.option == "" {
 				option = "none"
 			}

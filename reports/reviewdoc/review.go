@@ -62,14 +62,17 @@ func (v *review) terminal() []doc.Block {
 	for _, item := range v.changeList() {
 		opening = append(opening, under("Change", item))
 	}
-	return []doc.Block{
+	blocks := []doc.Block{
 		forTerminal(append(opening, v.gaps())...),
 		table(v.comparison()),
 		forTerminal(reasons...),
 		v.transitionLines(),
+	}
+	blocks = append(blocks, v.snippets()...)
+	return append(blocks,
 		table(v.otherOptions()),
 		forTerminal(append(v.optionNotes(), doc.Line{Label: "Repeat", Text: v.Command})...),
-	}
+	)
 }
 
 // A review turns the data of a capacity review into sentences and tables.

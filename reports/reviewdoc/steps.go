@@ -55,7 +55,17 @@ func (v *review) transitionSection() []doc.Block {
 			sample = doc.Line{Label: "While the slots move", Text: v.whileResharding(r)}
 		}
 	}
-	return append([]doc.Block{list, ranges}, paragraphs(sample, v.notSimulated())...)
+	return slices.Concat([]doc.Block{list}, v.snippets(), []doc.Block{ranges}, paragraphs(sample, v.notSimulated()))
+}
+
+// snippets returns the library code and the directives of each step.
+func (v *review) snippets() (all []doc.Block) {
+	for i, m := range v.moves() {
+		all = append(all, reports.Snippets(m.provider, result.Mitigation{
+			Name: fmt.Sprint("step ", i+1), Library: m.Library, Options: m.Options, Directives: m.Directives,
+		})...)
+	}
+	return all
 }
 
 // transitionLines returns one line for each step, for a terminal.
@@ -70,7 +80,6 @@ func (v *review) transitionLines() (b doc.Block) {
 		}
 		add(m.NeedsDowntime || m.Kind == result.NewClusterStep, "needs downtime")
 		add(m.IsRefused, "not possible on "+m.provider)
-		add(len(m.Options) > 0, "in "+m.Library+": "+reports.Inline(m.Options))
 		add(len(m.Lacking) > 0, m.Library+" has no option for "+text.List(m.Lacking))
 		if r := m.Resharding; r != nil && r.Sample != nil {
 			add(true, "an estimated "+estimatedTime(r.Sample))
@@ -139,10 +148,9 @@ func (m move) action() string {
 	return cmp.Or(named, "set "+strings.Join(m.Settings.Strings(), ", "))
 }
 
-// instructions returns the options, directives and commands that carry out the step.
+// instructions says how to carry out the step, apart from its code.
 func (m move) instructions() string {
-	changes := result.Mitigation{Library: m.Library, Options: m.Options, Directives: m.Directives}
-	all := []string{reports.HowTo(m.provider, changes)}
+	var all []string
 	if len(m.Lacking) > 0 {
 		all = append(all, fmt.Sprintf("There is no option in %s for %s.", m.Library, text.List(m.Lacking)))
 	}

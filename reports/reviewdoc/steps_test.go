@@ -27,14 +27,14 @@ func TestSteps(t *testing.T) {
 				Resharding: &result.Resharding{Slots: 8192, Bytes: 9e9, Sample: sample}},
 			{Kind: result.MachineStep, After: state(6, "small", 0.6)},
 		}, []string{
-			"1. Refresh. In lettuce: enable().", "--cluster-use-empty-masters --cluster-pipeline 1.",
+			"For step 1, in lettuce: enable()", "--cluster-use-empty-masters --cluster-pipeline 1.",
 			"9 GB move, in an estimated 10 to 20 minutes", "memory goes from 60% to 30%", "P99 is 2 ms (today 1 ms)",
 			"3. Change the nodes from big to small (memory then at 60%).", "the time for step 3,",
 		}, []string{"no option", "ranges below"}},
 		{"partly supported", "", []result.TransitionStep{
 			{Kind: result.ClientStep, Changes: []result.Change{{Action: "refresh"}}, After: state(3, "big", 0.6),
 				Library: "jedis", Options: []string{"enable()"}, Lacking: []string{"client.a"}},
-		}, []string{"(in jedis: enable(); jedis has no option for client.a)"}, nil},
+		}, []string{"in jedis: enable()", "(jedis has no option for client.a)"}, nil},
 		{"restore", "ElastiCache", []result.TransitionStep{
 			{Kind: result.NewClusterStep, After: state(2, "big", 0.9), NeedsDowntime: true,
 				Procedure:  "takes a restore",

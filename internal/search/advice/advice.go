@@ -242,7 +242,7 @@ func (c *Candidate) describe() result.Mitigation {
 		m.Settings = patch.TOML(patch.Table{Path: patch.Key("strategy", c.Name), Settings: c.Patch()})
 	}
 	if options, _ := c.Settings.LibraryOptions(c.changes(), nil); options != nil {
-		m.Library, m.Options = c.Settings.LibraryName(), scenario.ChainOptions(options)
+		m.Library, m.Options = c.Settings.LibraryName(), options
 	}
 	for _, s := range c.changes() {
 		m.Paths = append(m.Paths, string(s.Path))

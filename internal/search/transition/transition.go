@@ -196,8 +196,7 @@ func (p *planner) describe(s *step, after *state) result.TransitionStep {
 	if s.kind != result.MachineStep || target.Provider() == "" { // A provider's memory limit comes with the node type.
 		out.Directives = target.Directives(s.set)
 	}
-	options, lacking := target.LibraryOptions(s.set, nil)
-	out.Options, out.Lacking = scenario.ChainOptions(options), lacking
+	out.Options, out.Lacking = target.LibraryOptions(s.set, nil)
 	if out.Options != nil || out.Lacking != nil {
 		out.Library = target.LibraryName()
 	}

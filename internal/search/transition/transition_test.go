@@ -194,7 +194,7 @@ func TestInstructions(t *testing.T) {
 	got := plan(t, request(t, parse(t, shop), "client.refresh_interval=6s",
 		"workload.app.read_from=az-affinity-replicas-and-primary", "cluster.primaries=5"))
 	refresh, reads, resharding := got.Steps[0], got.Steps[1], got.Steps[2]
-	const option = "ClusterTopologyRefreshOptions.builder().enablePeriodicRefresh(Duration.ofMillis(6000))"
+	const option = "clusterTopologyRefreshOptionsBuilder.enablePeriodicRefresh(Duration.ofMillis(6000));"
 	if !slices.Equal(refresh.Options, []string{option}) {
 		t.Errorf("got the options %q", refresh.Options)
 	}

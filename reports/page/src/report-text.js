@@ -44,8 +44,16 @@ export function renderDetails(content) {
   byId("recommendations").hidden = !recommendations;
   setChildren(
     byId("recommended-settings"),
-    recommendations?.map(({ summary, settings }) =>
-      el("div", {}, el("p", {}, summary), el("pre", {}, settings.trim())),
+    recommendations?.map(({ summary, code }) =>
+      el(
+        "div",
+        {},
+        el("p", {}, summary),
+        code?.map(({ label, text }) => [
+          label && el("p", { class: "small" }, label),
+          el("pre", {}, text.trim()),
+        ]),
+      ),
     ),
   );
   setChildren(
