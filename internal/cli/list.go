@@ -275,8 +275,13 @@ func listLibraries(sel selection) ([]section, error) {
 		return rowsOf(scenario.Libraries, nameAlone)(sel)
 	}
 	s := section{title: "Defaults of " + release}
+	var previous string
 	for _, c := range defaults {
-		s.rows = append(s.rows, []string{string(c.Path), patch.Literal(c.Value), scenario.Lookup(c.Path).Summary()})
+		row := []string{string(c.Path), patch.Literal(c.Value), ""}
+		if setting := scenario.Lookup(c.Path); setting.Path != previous { // The keys of a table share its description.
+			row[2], previous = setting.Description, setting.Path
+		}
+		s.rows = append(s.rows, row)
 	}
 	library, _, _ := strings.Cut(release, "@")
 	note := "For the other settings, run: simulate list settings client\nReleases: " +

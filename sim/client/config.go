@@ -56,7 +56,7 @@ type Config struct {
 	RefreshInterval    time.Duration   `toml:"refresh_interval" range:"0 or 1ms to 876000h" about:"reload the slot map whenever it reaches this age; 0 disables periodic reloads"`
 
 	RefreshCommand       RefreshCommand `toml:"refresh_command" default:"cluster slots" choices:"cluster slots, cluster shards, cluster nodes" about:"command used to load the slot map"`
-	RefreshSources       int            `toml:"refresh_sources" default:"1" range:"1 to 11000" about:"number of nodes queried in parallel for the slot map"`
+	RefreshSources       int            `toml:"refresh_sources" default:"1" range:"1 to 11000" about:"number of nodes queried in parallel for the slot map; 11000 means all of them"`
 	RefreshSelect        RefreshSelect  `toml:"refresh_select" default:"largest" choices:"largest, first, all" about:"which of several replies to use: the one with the most nodes, the first, or (all) the largest once even frozen nodes have replied"`
 	RefreshFrom          RefreshFrom    `toml:"refresh_from" default:"random" choices:"random, first, per-process, seed-nodes" about:"node to query first: random, the same for all processes, fixed per process, or (seed-nodes) the redirecting node or node 0"`
 	RefreshConnectsFirst bool           `toml:"refresh_connects_first" toml-proxy:"-" about:"connect to all refresh_sources before querying any, so a frozen node delays the reload by timeout or deadline"`
