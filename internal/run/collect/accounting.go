@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/dustin/go-humanize"
 	"github.com/dustin/go-humanize/english"
 
 	"hotslot/result"
@@ -71,8 +72,8 @@ func (r *Run) WhyIncomplete(i int) string {
 	case g == nil:
 		return "no slot had moved when the run ended, because the new nodes were still joining"
 	case g.Ended == sim.Never:
-		return fmt.Sprintf("%d of %s had moved when the run ended",
-			g.Moved, english.Plural(g.Slots, "slot", ""))
+		return fmt.Sprintf("%s of %s had moved when the run ended",
+			humanize.Comma(int64(g.Moved)), english.Plural(g.Slots, "slot", ""))
 	}
 	return ""
 }
