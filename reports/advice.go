@@ -190,20 +190,11 @@ func disallowedLines(a *result.Advice) []doc.Line {
 	return []doc.Line{line("RULED OUT", "Not possible on "+a.Provider+": "+strings.Join(a.Disallowed, "; ")+".")}
 }
 
-// adviceConclusion is like [Conclusion] for the options of a.
+// adviceConclusion says why none of the options of a is recommended.
 func adviceConclusion(a *result.Advice) string {
 	base := &a.Result.Strategies[0]
 	outcome := base.Name + " " + describeOutcome(base) + "."
 	switch {
-	case a.Result.Lead() != nil:
-		lead := *a.Result.Lead()
-		catch := describeCatch(&lead)
-		lead.Caveats = nil // They are not part of the price.
-		gain := lead.Name + " " + describeGain(a.Result, &lead, base)
-		if !lead.SLO.IsMet() {
-			gain = noneMeets(a.Result) + ". " + gain
-		}
-		return strings.TrimSpace(gain + "." + describePrice(&lead, base) + " " + catch)
 	case a.Partial || base.SLO.Verdict != result.Fail && base.Problem() == nil:
 		return outcome
 	case len(a.Mitigations) == 0:
@@ -247,7 +238,7 @@ func describeOption(r *result.Result, s *result.Strategy) string {
 	if s.Cost.PricePerMonth > 0 && s.Cost.Monthly != nil && saving > 0.05*base.Cost.PricePerMonth {
 		price += " It saves " + text.Money(s.Cost.Monthly.Currency, saving) + " per month."
 	}
-	if price == "" && s.SLO.IsMet() && !s.LacksHeadroom() {
+	if price == "" && saving > -1 && s.SLO.IsMet() && !s.LacksHeadroom() {
 		msg += ", at no extra cost"
 	}
 	return msg + "." + price

@@ -14,7 +14,7 @@ import (
 
 // answer returns the lines at the top of a report: the leading finding, the result and the SLO.
 func answer(r *result.Result) []doc.Line {
-	return append(openingLines(r), closingLines(r)...)
+	return slices.Concat(openingLines(r), resultLines(r, Conclusion(r)), decisionLines(r.Decision), closingLines(r))
 }
 
 // openingLines returns the caveats of an import and the problem.
@@ -22,10 +22,9 @@ func openingLines(r *result.Result) []doc.Line {
 	return append(Caveats(&r.Scenario.Evidence), problemLines(r)...)
 }
 
-// closingLines returns the result, the SLO and the caveats of the run.
+// closingLines returns the SLO and the caveats of the run.
 func closingLines(r *result.Result) []doc.Line {
-	return slices.Concat(resultLines(r, Conclusion(r)), decisionLines(r.Decision), headroomLines(r.Ordered()),
-		sloLines(r), caveats(r))
+	return slices.Concat(headroomLines(r.Ordered()), sloLines(r), caveats(r))
 }
 
 // subjectOf returns the strategy whose finding leads the report.
@@ -54,13 +53,18 @@ func problemLines(r *result.Result) []doc.Line {
 	return append([]doc.Line{first}, furtherLines(s)...)
 }
 
-// resultLines returns the conclusion, and its limits if the scenario was imported.
-func resultLines(r *result.Result, conclusion string) []doc.Line {
+// resultLines returns a line for each part of the conclusion, and its limits if the scenario was imported.
+func resultLines(r *result.Result, conclusion string, more ...string) []doc.Line {
 	base := &r.Strategies[r.Baseline]
 	if base.Seeds == 0 {
 		return nil
 	}
 	lines := []doc.Line{line("RESULT", conclusion)}
+	for _, part := range more {
+		if part != "" {
+			lines = append(lines, line("", part))
+		}
+	}
 	if len(r.Scenario.Evidence.Nodes) > 0 && base.SLO.IsMet() && base.Problem() == nil {
 		lines = append(lines, line("", "That covers the servers at their average load. "+
 			"An import cannot see problems in the clients or the network, or brief spikes in the load."))

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"math"
 	"slices"
+	"time"
 
 	"hotslot/internal/metric"
 	"hotslot/internal/text"
@@ -49,12 +50,17 @@ func FindObjective(r *result.Result, matches func(result.Quantity) bool) (_ Goal
 	return Goal{}, false
 }
 
-// Throughput returns the throughput that the SLO names, or else that of all workloads. If a job would be part of that
-// sum, it returns the throughput of the workload of [P99] instead.
+// Throughput returns the throughput that the SLO names, or else the one in the strategy table.
 func Throughput(r *result.Result) Goal {
 	if named, ok := FindObjective(r, func(q result.Quantity) bool { return q.Metric == metric.Throughput }); ok {
 		return named
 	}
+	return servedThroughput(r)
+}
+
+// servedThroughput returns the throughput of all workloads, at the peak if there is one. If a job would be part of that
+// sum, it returns the throughput of the workload of [P99] instead.
+func servedThroughput(r *result.Result) Goal {
 	g := Goal{Quantity: result.QuantityOf(metric.Throughput), Name: metric.Throughput.Info().Label, Unit: text.Rate}
 	hasJob := anyStrategy(r, func(s *result.Strategy) bool { return len(jobsOf(s)) > 0 })
 	if selector := P99(r).Quantity.Selector; hasJob && selector["workload"] != "" {
@@ -65,8 +71,7 @@ func Throughput(r *result.Result) Goal {
 		})
 	}
 	if allHavePeak(r) {
-		g.Name += AtPeak
-		return g.Measure(r, func(s *result.Strategy) result.Mean { return s.Peak.Throughput })
+		return g.Measure(r, func(s *result.Strategy) result.Mean { return s.Peak.Throughput }).ofPeak(r)
 	}
 	return g.Measure(r, func(s *result.Strategy) result.Mean { return s.Throughput })
 }
@@ -90,10 +95,7 @@ func P99(r *result.Result) Goal {
 		})
 	}
 	atPeak := allHavePeak(r)
-	if atPeak {
-		g.Name += AtPeak
-	}
-	return g.Measure(r, func(s *result.Strategy) result.Mean {
+	g = g.Measure(r, func(s *result.Strategy) result.Mean {
 		switch {
 		case !s.HasLatency():
 			return result.One(math.NaN())
@@ -102,6 +104,21 @@ func P99(r *result.Result) Goal {
 		}
 		return s.Latency.P99
 	})
+	if atPeak {
+		return g.ofPeak(r)
+	}
+	return g
+}
+
+// ofPeak returns g, whose values were measured at the peak of the load, with the name and the windows of that period.
+func (g Goal) ofPeak(r *result.Result) Goal {
+	g.Name += AtPeak
+	for name, v := range g.Readings {
+		period := r.Strategy(name).Peak.Period
+		v.Window = result.Window{From: time.Duration(period.FromS * 1e9), To: time.Duration(period.ToS * 1e9)}
+		g.Readings[name] = v
+	}
+	return g
 }
 
 // allHavePeak reports whether the load of every strategy that has run has a peak, which says more than its average.
@@ -116,6 +133,7 @@ type Comparison struct {
 	Log       bool            `json:"log"`                // draw dots on a log scale, instead of bars from zero
 	Reference string          `json:"reference"`          // the name of the dashed line, such as "limit"
 	Unit      [][2]any        `json:"unit"`               // see [text.Unit.Symbols]
+	Note      string          `json:"note"`               // what the values leave out, if that matters
 	Rows      []ComparisonRow `json:"rows"`               // in the order of the report
 }
 
@@ -139,6 +157,9 @@ func Compare(r *result.Result, g Goal) Comparison {
 		Log:       g.IsTime && !q.IsOutage(),
 		Reference: "limit",
 		Unit:      g.Unit.Symbols(),
+	}
+	if q.IsLatency() {
+		c.Note = latencyNote(r)
 	}
 	showsLoad := q.Equal(result.QuantityOf(metric.Throughput)) && r.Ordered()[0].SLO.Find(q) == nil
 	if showsLoad {

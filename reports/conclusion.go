@@ -14,14 +14,20 @@ import (
 
 // Conclusion says which strategy of r to choose, what it achieves, and what it costs.
 func Conclusion(r *result.Result) string {
+	choice, price := conclude(r)
+	return choice + price
+}
+
+// conclude returns the two parts of the [Conclusion]. The price starts with a space, unless it is empty.
+func conclude(r *result.Result) (choice, price string) {
 	base, lead := &r.Strategies[r.Baseline], r.Lead()
 	switch {
 	case len(base.SLO.Invented) > 0:
-		return DescribeInvented(&r.Scenario.Evidence)
+		return DescribeInvented(&r.Scenario.Evidence), ""
 	case lead == nil && (len(r.Strategies) == 1 || base.SLO.IsMet()):
-		return base.Name + " " + describeOutcome(base) + "."
+		return base.Name + " " + describeOutcome(base) + ".", ""
 	case lead == nil:
-		return noneMeets(r) + "."
+		return noneMeets(r) + ".", ""
 	}
 	gain := lead.Name + " " + describeGain(r, lead, base)
 	switch {
@@ -30,7 +36,7 @@ func Conclusion(r *result.Result) string {
 	case !lead.SLO.IsMet():
 		gain = noneMeets(r) + ". " + gain
 	}
-	return gain + "." + describePrice(lead, base)
+	return gain + ".", describePrice(lead, base)
 }
 
 // shortfalls says, for each term of the order, why a strategy comes second.
@@ -112,9 +118,12 @@ func describeGain(r *result.Result, s, base *result.Strategy) string {
 		}
 	}
 	if in := r.Indicator; base.SLO.IsMet() && was == nil && in.Name != "" {
-		unit := text.IndicatorUnit(in)
+		format := text.IndicatorUnit(in).Short
+		if in.Metric.ID.Info().IsUtilization {
+			format = text.Percent
+		}
 		return fmt.Sprintf("takes the %s from %s to %s",
-			in.Name, unit.Short(float64(base.Indicator)), unit.Short(float64(s.Indicator)))
+			in.Name, format(float64(base.Indicator)), format(float64(s.Indicator)))
 	}
 	var now *result.Threshold
 	if was != nil {
@@ -178,8 +187,10 @@ func describePrice(s, base *result.Strategy) string {
 	); own != "" {
 		costs = slices.Insert(costs, 0, own)
 	}
-	if more := s.Cost.PricePerMonth - base.Cost.PricePerMonth; more >= 1 && base.Cost.PricePerMonth > 0 &&
-		s.Cost.Monthly != nil {
+	const minNotableIncrease = 0.01
+	more := s.Cost.PricePerMonth - base.Cost.PricePerMonth
+	isNotable := base.Cost.PricePerMonth > 0 && more >= max(1, minNotableIncrease*base.Cost.PricePerMonth)
+	if isNotable && s.Cost.Monthly != nil {
 		extra := text.Money(s.Cost.Monthly.Currency, more) + " more per month"
 		is, was := s.Cost.Monthly.Nodes, cmp.Or(base.Cost.Monthly, new(result.MonthlyCost)).Nodes
 		if is != nil && was != nil && *is == *was {
@@ -209,10 +220,9 @@ func migrationTime(s *result.Strategy) (longest float64) {
 // slowerWorkloads describes the workloads whose P99 is much higher than in base.
 func slowerWorkloads(s, base *result.Strategy) (all []string) {
 	const factor = 2
-	const beyondP99 = 0.01 // If more operations than this fail, the P99 leaves out the slowest.
 	for _, old := range base.Workloads {
 		w, was := s.Workload(old.Name), old.Latency.P99.Mean
-		isComparable := w != nil && w.Job == nil && was > 0 && max(old.Errors.Rate, w.Errors.Rate) < beyondP99
+		isComparable := w != nil && w.Job == nil && was > 0 && max(old.Errors.Rate, w.Errors.Rate) < BeyondP99
 		if isComparable && w.Latency.P99.Mean >= factor*was {
 			from, to := formatLatency(was), formatLatency(w.Latency.P99.Mean)
 			all = append(all, fmt.Sprintf("P99 of %s up from %s to %s", w.Name, from, to))
@@ -277,7 +287,7 @@ func tally(r *result.Result) string {
 }
 
 // noteLines explains each of the rows that is inconclusive, or that misses the SLO for another reason than the
-// leading one. Rows with the same reason share a line.
+// leading one. Rows with the same reason share a line. It ends with what the latencies of the table leave out.
 func noteLines(r *result.Result, rows []*result.Strategy) []doc.Line {
 	var open, problems messageGroups
 	var groups [][]*result.Strategy
@@ -299,7 +309,11 @@ func noteLines(r *result.Result, rows []*result.Strategy) []doc.Line {
 			problems.add(s.Name, describeReason(group))
 		}
 	}
-	return append(open.lines("UNDECIDED"), problems.lines("NOTE")...)
+	lines := append(open.lines("UNDECIDED"), problems.lines("NOTE")...)
+	if note := latencyNote(r); note != "" {
+		lines = append(lines, line("NOTE", note))
+	}
+	return lines
 }
 
 // describeReason says why a group of strategies with the same kind of problem misses the SLO, and names a setting

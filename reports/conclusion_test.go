@@ -45,11 +45,23 @@ func TestConclusion(t *testing.T) {
 		{rows{row("now", result.Inconclusive, 900, 3, 0)}, "now is inconclusive."},
 		{rows{now, passes("a", 3, 100), passes("b", 6, 200)}, "a lowers the P99 from 9.00 ms to 900 µs."},
 		{rows{now, passes("a", 6, 250)}, "a lowers the P99 from 9.00 ms to 900 µs. The price: $150 more per month."},
+		{rows{row("now", result.Fail, 9000, 3, 1796), passes("a", 3, 1799)},
+			"a lowers the P99 from 9.00 ms to 900 µs."},
 		{rows{now, idle}, "a lowers the P99 from 9.00 ms to 900 µs. The price: turns off the workload reports."},
 		{rows{now, near, far}, "No strategy meets the SLO. a lowers the P99 from 9.00 ms to 2.00 ms."},
 	} {
 		if got := Conclusion(&result.Result{Strategies: test.rows}); got != test.want {
 			t.Errorf("got %q, want %q", got, test.want)
 		}
+	}
+}
+
+func TestGainInUtilizationIsRounded(t *testing.T) {
+	r := &result.Result{Indicator: result.Indicator{
+		Metric: result.MetricKey{ID: metric.BusiestNode}, Name: "CPU", Unit: "%",
+	}}
+	base := &result.Strategy{Indicator: 0.9925, SLO: result.SLO{Verdict: result.Pass}}
+	if got := describeGain(r, &result.Strategy{Indicator: 0.568}, base); got != "takes the CPU from 99% to 57%" {
+		t.Errorf("got %q", got)
 	}
 }

@@ -22,8 +22,9 @@ type Content struct {
 	Provenance      string            `json:"provenance"` // file name, seeds and duration
 	Model           string            `json:"model"`      // server version, topology and cost profile
 	Partial         string            `json:"partial"`    // warning shown if the run was interrupted
-	Action          string            `json:"action"`     // what the strategy in Headline does, if that is a fix
 	Headline        string            `json:"headline"`
+	Answer          string            `json:"answer"`     // continues Headline
+	Load            string            `json:"load"`       // see [DescribeLoad]
 	Mechanism       string            `json:"mechanism"`  // explanation of the baseline's bottleneck
 	Opening         []doc.Line        `json:"opening"`    // shown below the headline
 	Closing         []doc.Line        `json:"closing"`    // shown below the comparison
@@ -104,12 +105,12 @@ func NewContent(r *result.Result) *Content {
 		Partial:    partialWarning(r),
 		Mechanism:  explainMechanism(subjectOf(r)),
 		Opening:    pageLines(openingLines(r)),
-		Closing:    pageLines(closingLines(r)),
+		Load:       text.Clean(DescribeLoad(r)),
 		Notes:      pageLines(noteLines(r, r.Ordered())),
 		Comparison: strategies(r, r.Ordered()),
 		P99:        Compare(r, P99(r)),
 	}
-	c.Action, c.Headline = headline(r, Conclusion(r))
+	c.Closing = pageLines(append(c.setAnswer(r, answerLines(r)), closingLines(r)...))
 	if lead := r.Lead(); lead != nil {
 		c.Lead = lead.Name
 	}
@@ -160,9 +161,8 @@ func NewAdviceContent(a *result.Advice) *Content {
 	a = result.Rounded(a)
 	r := Shortlist(a)
 	c := NewContent(r)
-	c.Action, c.Headline = headline(r, adviceConclusion(a))
 	c.Opening = pageLines(adviceProblemLines(a, false))
-	c.Closing = pageLines(append(recommendationLines(a), adviceSLOLines(a)...))
+	c.Closing = pageLines(append(c.setAnswer(r, recommendationLines(a)), adviceSLOLines(a)...))
 	for _, m := range a.Mitigations {
 		if r.Strategy(m.Name) == nil {
 			continue

@@ -19,25 +19,39 @@ func Winner(r *result.Result) *result.Strategy {
 	return nil
 }
 
-// Explanation returns the lines that let a chart stand alone: the baseline's problem, and the action and the price of
-// the [Winner]. Each may be missing.
+// Explanation returns the lines that let a chart stand alone: the baseline's problem, the action and the price of
+// the [Winner] if the baseline needs a fix, and a lack of headroom. Each may be missing.
 func Explanation(r *result.Result) (lines []doc.Line) {
 	base := &r.Strategies[r.Baseline]
-	if base.SLO.IsMet() {
-		return nil
-	}
 	if base.Problem() != nil && !causeDependsOnGuess(&r.Scenario.Evidence, base) {
 		lines = append(lines, line("Problem", describeCause(base)))
 	}
-	s := Winner(r)
-	if s == nil {
-		return lines
+	if s := Winner(r); s != nil && !base.SLO.IsMet() {
+		fix := s.Name
+		if action, isInWords := describeAction(s, base); isInWords { // Settings would mean nothing to an audience.
+			fix += ": " + action
+		}
+		lines = append(lines, line("Fix", fix+"."+describePrice(s, base)))
 	}
-	fix := s.Name
-	if action, isInWords := describeAction(s, base); isInWords { // Settings would mean nothing to an audience.
-		fix += ": " + action
+	for _, caution := range headroomLines(r.Ordered()) {
+		lines = append(lines, line("Caution", caution.Text))
 	}
-	return append(lines, line("Fix", fix+"."+describePrice(s, base)))
+	return lines
+}
+
+// BeyondP99 is the share of operations that are slower than the P99. If more than that fail, the P99 of the others
+// hides the worst.
+const BeyondP99 = 0.01
+
+// SuccessesOnly is the note on a latency that leaves out more than [BeyondP99] of the operations.
+const SuccessesOnly = "Latency covers only the operations that succeed."
+
+// latencyNote returns [SuccessesOnly] if that matters for some strategy of r, and otherwise "".
+func latencyNote(r *result.Result) string {
+	if anyStrategy(r, func(s *result.Strategy) bool { return s.Errors.Rate >= BeyondP99 }) {
+		return SuccessesOnly
+	}
+	return ""
 }
 
 // describeAction says what s does differently from base. If the strategy has no description, it may have to quote
@@ -65,6 +79,9 @@ func DescribeLoad(r *result.Result) string {
 				jobs = append(jobs, w.Name)
 			}
 		}
+		if s.Peak != nil {
+			load = s.Peak.Offered
+		}
 		loads = append(loads, load)
 	}
 	if loads == nil {
@@ -79,7 +96,7 @@ func DescribeLoad(r *result.Result) string {
 		parts = []string{text.Rate.Short(loads[0])}
 	}
 	if parts != nil && hasPeak(r) {
-		parts[0] += " on average"
+		parts[0] += AtPeak
 	}
 	if anyStrategy(r, (*result.Strategy).IsClosedLoop) {
 		parts = append(parts, "a closed loop")

@@ -15,6 +15,7 @@ type Goal struct {
 	Name     string          // for use within a sentence, such as "P99 job wait"
 	Unit     text.Unit
 	IsTime   bool               // the values are microseconds
+	AtPeak   bool               // it repeats an objective on the whole run; see [result.Condition.AtPeak]
 	Readings map[string]Reading // by strategy; some may be missing
 }
 
@@ -112,6 +113,7 @@ func objective(r *result.Result, stated result.Threshold) Goal {
 		Name:     objectiveName(&stated),
 		Unit:     text.MetricUnit(q.Metric, stated.Unit),
 		IsTime:   stated.Unit == "us",
+		AtPeak:   stated.AtPeak,
 		Readings: map[string]Reading{},
 	}
 	recovery := Recovery(r)

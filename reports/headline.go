@@ -2,29 +2,44 @@ package reports
 
 import (
 	"fmt"
+	"slices"
+	"strings"
 
 	"hotslot/internal/text"
+	"hotslot/reports/doc"
 	"hotslot/result"
 )
 
-// headline returns the answer of the HTML report: the conclusion, unless the evidence does not support one. If the
-// conclusion recommends a fix, action says what that does, unless only its settings could.
-func headline(r *result.Result, conclusion string) (action, answer string) {
-	base := &r.Strategies[r.Baseline]
+// setAnswer makes the first of the lines the headline of c, and the rest of its group the paragraph below. It
+// returns the others, or all of them if the evidence does not support an answer.
+func (c *Content) setAnswer(r *result.Result, lines []doc.Line) (rest []doc.Line) {
+	c.Headline, c.Answer = "", ""
 	switch e := &r.Scenario.Evidence; {
 	case DescribeMisfit(e) != "":
-		return "", "The scenario does not reproduce the real cluster."
+		c.Headline = "The scenario does not reproduce the real cluster."
 	case e.IsAmbiguous():
-		return "", "The answer depends on something that was not measured."
-	case len(r.Seeds) == 0 || base.Idle:
-		return "", ""
-	}
-	if s := Winner(r); s != nil && !base.SLO.IsMet() && len(base.SLO.Invented) == 0 {
-		if changes, isInWords := describeAction(s, base); isInWords {
-			action = text.Capitalize(changes)
+		c.Headline = "The answer depends on something that was not measured."
+	case len(r.Seeds) > 0 && !r.Strategies[r.Baseline].Idle && len(lines) > 0:
+		c.Headline, lines = text.Clean(lines[0].Text), lines[1:]
+		for len(lines) > 0 && lines[0] != (doc.Line{}) {
+			c.Answer, lines = strings.TrimSpace(c.Answer+" "+text.Clean(lines[0].Text)), lines[1:]
 		}
 	}
-	return text.Clean(action), text.Clean(conclusion)
+	return lines
+}
+
+// answerLines returns the conclusion of r for the HTML report. A fix is named only after the reader has been told what
+// it does, unless only its settings could say that.
+func answerLines(r *result.Result) []doc.Line {
+	base := &r.Strategies[r.Baseline]
+	choice, price := conclude(r)
+	parts := []string{choice, strings.TrimSpace(price)}
+	if s := Winner(r); s != nil && !base.SLO.IsMet() && len(base.SLO.Invented) == 0 {
+		if action, isInWords := describeAction(s, base); isInWords {
+			parts = slices.Insert(parts, 0, text.Capitalize(action))
+		}
+	}
+	return append(resultLines(r, parts[0], parts[1:]...), decisionLines(r.Decision)...)
 }
 
 // explainMechanism explains the principle behind a strategy's problem. It returns "" if the verdict

@@ -91,7 +91,9 @@ func TestFiguresAgreeAndAppearOnce(t *testing.T) {
 		{"the default limit on one workload", "cross-slot", []string{baseline, "", "expect", "#",
 			"duration", "slo = ['errors.rate{workload: carts} < 1%']\nduration"},
 			counts{`misses the SLO on error rate of checkout: 100%`: 1}},
-		{"a crash in two strategies", "crash", nil, counts{`Primary 0 is`: 1}},
+		{"a crash in two strategies", "crash", nil, counts{`Primary 0 is`: 1, `only the operations that succeed`: 1}},
+		{"a job next to the workload of the SLO", "export-delays-checkout", nil,
+			counts{`THROUGHPUT OF CHECKOUT`: 1, `(?m)^[✓✗] .* (1\.9|2\.0)\d*k ops/s`: 2, `that succeed`: 0}},
 		{"a crash without replicas", "crash", []string{"replicas = 1", "replicas = 0", baseline, ""},
 			counts{`does not recover`: 1}},
 	} {
@@ -114,8 +116,11 @@ func TestPageChartsTheMissedObjective(t *testing.T) {
 	r := simulate(t, "export-delays-checkout")
 	r.Lead().Description = "slow down the export"
 	c := reports.NewContent(r)
-	if c.Action != "Slow down the export" {
-		t.Errorf("got the action %q, want the description of the fix", c.Action)
+	if c.Headline != "Slow down the export" {
+		t.Errorf("got the headline %q, want the description of the fix", c.Headline)
+	}
+	if len(c.Closing) != 1 || c.Closing[0].Label != "SLO" {
+		t.Errorf("the page closes with %q, want only the SLO", c.Closing)
 	}
 	chart := c.Charts[0]
 	if chart.Title != "P99 latency of checkout at the peak" || chart.Rows[0].Reference != 2000 ||

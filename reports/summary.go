@@ -50,11 +50,14 @@ type column struct {
 // columns returns the columns that follow the strategy name: throughput, the metrics of the SLO, and what explains
 // or pays for the difference.
 func columns(r *result.Result) []column {
-	throughput := column{header: "THROUGHPUT", metric: metric.Throughput, cell: formatThroughput}
-	if hasPeak(r) {
-		throughput.header = "PEAK THROUGHPUT"
+	served := servedThroughput(r)
+	all := []column{{header: strings.ToUpper(served.Name), metric: metric.Throughput,
+		cell: func(s *result.Strategy) string { return formatThroughput(s, served) }}}
+	for _, c := range objectiveColumns(r) {
+		if !slices.ContainsFunc(all, func(shown column) bool { return shown.header == c.header }) {
+			all = append(all, c)
+		}
 	}
-	all := append([]column{throughput}, objectiveColumns(r)...)
 	for _, c := range explainingColumns(r) {
 		if !slices.ContainsFunc(all, func(shown column) bool { return shown.metric == c.metric }) {
 			all = append(all, c)
@@ -86,9 +89,7 @@ func objectiveColumns(r *result.Result) (all []column) {
 			whole, peak := s.SLO.Find(t.Quantity), findAtPeak(s, t.Quantity)
 			return whole != nil && (peak == nil || whole.Verdict != result.Pass && peak.Verdict == result.Pass)
 		})
-		isThroughput := t.Caps(metric.Overloaded) ||
-			t.Quantity.Equal(result.QuantityOf(metric.Throughput)) && !hasPeak(r)
-		if !isNeeded || isThroughput || slices.ContainsFunc(all, func(c column) bool { return c.header == header }) {
+		if !isNeeded || t.Caps(metric.Overloaded) { // The throughput column shows an overload.
 			continue
 		}
 		all = append(all, column{header, t.Quantity.Metric, true, func(s *result.Strategy) string {
@@ -184,18 +185,16 @@ func topErrorKind(e result.Errors) string {
 	return ""
 }
 
-// formatThroughput formats the throughput of s, at the peak if there is one, and says if s is overloaded.
-func formatThroughput(s *result.Strategy) string {
-	served := text.Rate.Mean(s.Throughput)
-	if s.Peak != nil {
-		served = text.Rate.Mean(s.Peak.Throughput)
-	}
+// formatThroughput formats the value of s for the throughput g, and says if s is overloaded.
+func formatThroughput(s *result.Strategy, g Goal) string {
+	served := text.Rate.Mean(g.Readings[s.Name].Value)
+	isTotal := s.Peak == nil && g.Quantity.IsOverall()
 	switch {
 	case !s.Overloaded:
 		return served
 	case s.Client.Queued > 0:
 		return served + ", growing backlog"
-	case s.Peak == nil && s.Throughput.Mean < s.Offered && served != text.Rate.Number(s.Offered):
+	case isTotal && s.Throughput.Mean < s.Offered && served != text.Rate.Number(s.Offered):
 		return text.Compact.Mean(s.Throughput) + " of " + text.Rate.Number(s.Offered)
 	}
 	return served + ", overloaded"

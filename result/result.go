@@ -251,6 +251,7 @@ type Strategy struct {
 // A Peak holds the measurements of the period in which a load with steps or a ramp is within 5% of its highest rate.
 type Peak struct {
 	Period     Period  `json:"period" seeds:"first"`
+	Offered    float64 `json:"offered_load"` // in operations per second, without the bursts of jobs
 	Throughput Mean    `json:"throughput"`
 	P99        Mean    `json:"p99_us"`
 	CPU        float64 `json:"cpu"` // utilization of the busiest main thread, while its node runs

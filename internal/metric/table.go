@@ -1017,7 +1017,9 @@ var (
 
 // Measurements that serve only to rank strategies. Each is the highest value of any node.
 var (
-	BusiestNode  = defineUnlisted(Info{Name: "busiest-node", Label: "CPU of the busiest node", Unit: Share})
+	BusiestNode = defineUnlisted(Info{
+		Name: "busiest-node", Label: "CPU of the busiest node", Unit: Share, IsUtilization: true,
+	})
 	LongestStall = defineUnlisted(Info{Name: "longest-stall", Label: "longest stall", Unit: Micros})
 	LongestBusy  = defineUnlisted(Info{Name: "longest-busy", Label: "longest busy period", Unit: Micros})
 )

@@ -240,13 +240,20 @@ func colorNote(curves []curve) string {
 		for _, p := range c.points {
 			switch {
 			case p.verdict == result.Inconclusive:
-				undecided = " Gray ones are inconclusive."
+				undecided = " Hollow gray ones are inconclusive."
 			case p.verdict == result.Fail && p.y.Mean < c.thresholdY:
 				otherLimit = " (below the dashed limit, for another reason)"
 			}
 		}
 	}
-	return " Blue points meet the SLO, and red ones miss it" + otherLimit + "." + undecided
+	return " Solid blue points meet the SLO, and hollow red ones miss it" + otherLimit + "." + undecided
+}
+
+// passesBeyondMaximum reports whether a load above the capacity of c meets the SLO.
+func passesBeyondMaximum(c result.StrategyCapacity) bool {
+	return slices.ContainsFunc(c.Curve, func(p result.LoadPoint) bool {
+		return p.Verdict == result.Pass && p.Factor > float64(c.Factor[0])
+	})
 }
 
 func (s search) curvesChart(curves []curve) *Chart {
@@ -267,6 +274,9 @@ func (s search) curvesChart(curves []curve) *Chart {
 	}
 	c := newChart(name, title, subtitle(&s.Scenario, load))
 	c.notes = colorNote(curves)
+	if s.Vary == "" && slices.ContainsFunc(s.Strategies, passesBeyondMaximum) {
+		c.notes += " A maximum leaves a margin, so a higher load can still pass."
+	}
 	drawCurves(c.figure, curves, x, latencyAxis(ys, 6), xTitle)
 	return c.finish(s.source)
 }

@@ -135,3 +135,15 @@ func TestPointsHaveTheColorOfTheirVerdict(t *testing.T) {
 		t.Errorf("%q does not explain the red point below the limit", c.notes)
 	}
 }
+
+func TestCurvesExplainTheMargin(t *testing.T) {
+	for highest, want := range map[float64]int{1: 0, 1.05: 1} {
+		s := result.StrategyCapacity{Name: "a", Curve: []result.LoadPoint{
+			{Factor: highest, Rate: 1000 * highest, P99: 300, Verdict: result.Pass},
+			{Factor: 2, Rate: 2000, P99: 9000, Verdict: result.Fail},
+		}}
+		s.Factor[0], s.Rate[0] = 1, 1000
+		c := findChart(t, ForCapacity(&result.Capacity{Strategies: []result.StrategyCapacity{s}}), "p99-vs-load")
+		checkLabelCount(t, c, "margin", want)
+	}
+}

@@ -28,14 +28,15 @@ const (
 )
 
 var (
-	white     = color.RGBA{0xff, 0xff, 0xff, 0xff}
-	ink       = color.RGBA{0x1b, 0x1b, 0x19, 0xff}
-	gray      = color.RGBA{0x5c, 0x5b, 0x56, 0xff}
-	lightGray = color.RGBA{0xcf, 0xcf, 0xcb, 0xff}
-	gridGray  = color.RGBA{0xe6, 0xe6, 0xe3, 0xff}
-	shadeGray = color.RGBA{0xf3, 0xf3, 0xf1, 0xff}
-	red       = verdictColor(result.Fail)
-	blue      = verdictColor(result.Pass)
+	white       = color.RGBA{0xff, 0xff, 0xff, 0xff}
+	ink         = color.RGBA{0x1b, 0x1b, 0x19, 0xff}
+	gray        = color.RGBA{0x5c, 0x5b, 0x56, 0xff}
+	lightGray   = color.RGBA{0xcf, 0xcf, 0xcb, 0xff}
+	gridGray    = color.RGBA{0xe6, 0xe6, 0xe3, 0xff}
+	shadeGray   = color.RGBA{0xee, 0xee, 0xeb, 0xff}
+	failureGray = tint(gray, 0.25)
+	red         = verdictColor(result.Fail)
+	blue        = verdictColor(result.Pass)
 )
 
 func verdictColor(v result.Verdict) color.RGBA { return palette.Of(v).Light }
@@ -224,7 +225,7 @@ func (c *Chart) explain(lines []doc.Line) {
 // finish ends a chart with its notes, and a line that says where its data comes from.
 func (c *Chart) finish(source string) *Chart {
 	c.figure.height += 10
-	c.figure.paragraph(c.notes, smallStyle, 3)
+	c.figure.paragraph(c.notes, smallStyle, 4)
 	c.figure.paragraph(source, smallStyle, 2)
 	c.figure.height = math.Ceil(c.figure.height + 12)
 	return c

@@ -30,7 +30,13 @@ func (r *run) availability() reports.Goal {
 // is the name of the metric. It names no other strategy, because one that fails fast often has the best value.
 func (r *run) title(g reports.Goal) string {
 	now, hasNow := g.Readings[r.winner]
-	was, hasWas := g.Readings[r.Strategies[r.Baseline].Name]
+	base := &r.Strategies[r.Baseline]
+	was, hasWas := g.Readings[base.Name]
+	isLower := hasNow && now.Value.Mean < was.Value.Mean && !tie(now.Value, was.Value)
+	if g.Quantity.IsLatency() && base.Errors.Rate >= reports.BeyondP99 && !isLower {
+		// The baseline only looks as fast because its slowest operations fail.
+		return g.Title() + " (successful operations only)"
+	}
 	if !hasNow || !hasWas || !text.Finite(now.Value.Mean+was.Value.Mean) || now.AtLeast ||
 		tie(now.Value, was.Value) {
 		return g.Title()
@@ -75,6 +81,9 @@ func (r *run) goalChart(name string, g reports.Goal) *Chart {
 	plot, notes := newBarChart(rows, g.Unit), r.intervalNote()
 	if comparison.Log {
 		plot, notes = newDotChart(rows), " The scale is logarithmic."+notes
+	}
+	if comparison.Note != "" {
+		notes = " " + comparison.Note + notes
 	}
 	plot.referenceName = comparison.Reference
 	c := r.newChart(name, r.title(g), notes)

@@ -22,6 +22,7 @@ func best(s result.Strategy) result.Strategy {
 }
 
 func TestTitles(t *testing.T) {
+	const ofSuccesses = "P99 latency (successful operations only)"
 	slow := newStrategy("slow", 144e3, 450e3)
 	fast := newStrategy("fast", 180e3, 400)
 	faster := newStrategy("faster", 180e3, 300)
@@ -43,13 +44,13 @@ func TestTitles(t *testing.T) {
 		{"overlapping intervals tie", []result.Strategy{uncertain(fast), best(uncertain(faster))},
 			"Throughput", "P99 latency"},
 		{"a small side effect", []result.Strategy{failing(fast), best(newStrategy("b", 180e3, 430))},
-			"Throughput", "P99 latency"},
+			"Throughput", ofSuccesses},
 		{"the baseline fails fast", []result.Strategy{failing(faster), best(fast)},
-			"Throughput",
-			"fast raises P99 latency from 300 µs to 400 µs"},
+			"Throughput", ofSuccesses},
+		{"a slower winner", []result.Strategy{faster, best(fast)},
+			"Throughput", "fast raises P99 latency from 300 µs to 400 µs"},
 		{"all fail", []result.Strategy{failing(slow), best(failing(newStrategy("b", 162e3, 300)))},
-			"Throughput",
-			"P99 latency"},
+			"Throughput", ofSuccesses},
 		{"a workload mostly fails", []result.Strategy{slow, best(broken)},
 			"broken raises throughput from 144k ops/s to 180k ops/s", "P99 latency"},
 		{"nothing succeeds", []result.Strategy{newStrategy("down", 0, 0)},
@@ -316,7 +317,7 @@ func TestEveryChartStatesItsLoad(t *testing.T) {
 	}
 }
 
-func TestTimelineShadesWhatTheObjectiveLeavesOut(t *testing.T) {
+func TestTimelineShadesTheWindowOfTheObjective(t *testing.T) {
 	s := newStrategy("a", 180e3, 300)
 	s.Control = &result.Control{Marks: []result.Mark{{Name: "move", Seconds: 2}}}
 	s.Migrations = []result.Migration{{Event: "move", Seeds: 1, SeedsCompleted: 1,
@@ -330,7 +331,14 @@ func TestTimelineShadesWhatTheObjectiveLeavesOut(t *testing.T) {
 		s.SLO.Thresholds[0].Quantity.Window = window
 		c := findChart(t, ForResult(newResult(s)), "p99")
 		shaded := findShapes(c, pen{color: shadeGray})
-		checkNear(t, "start of the window", shaded[0].right, findLabel(t, c, want[0]).bounds.center().x)
-		checkNear(t, "end of the window", shaded[1].left, findLabel(t, c, want[1]).bounds.center().x)
+		checkNear(t, "start of the window", shaded[0].left, findLabel(t, c, want[0]).bounds.center().x)
+		checkNear(t, "end of the window", shaded[0].right, findLabel(t, c, want[1]).bounds.center().x)
 	}
+}
+
+func TestChartWarnsOfMissingHeadroom(t *testing.T) {
+	s := newStrategy("a", 180e3, 300)
+	s.Nodes = newNodes(1, 0.99)
+	s.SLO.Verdict = result.Pass
+	findLabel(t, findChart(t, ForResult(newResult(s)), "p99"), "Caution")
 }

@@ -39,10 +39,26 @@ func crossesLimit(c *Chart, passes bool) bool {
 func TestTitleJudgesOnlyItsMetric(t *testing.T) {
 	charts := simulate(t, "missed-error-rate")
 	c := findChart(t, charts, "p99")
-	checkTitle(t, c, "P99 latency")
+	checkTitle(t, c, "P99 latency (successful operations only)")
 	checkLabelCount(t, c, "misses SLO", 0)
 	checkLabelCount(t, c, "% errors", 2)
 	checkTitle(t, charts[0], "Error rate")
+}
+
+// P99 stays flat while a primary is down, so its chart has to show the outage in another way.
+func TestP99ShowsWhenOperationsFail(t *testing.T) {
+	c := findChart(t, simulate(t, "missed-error-rate"), "p99")
+	bands := findShapes(c, pen{color: failureGray})
+	if len(bands) != 2 {
+		t.Fatalf("got %d periods with failures, want one for each strategy", len(bands))
+	}
+	// The node timeouts are 15 s and 2 s.
+	if long, short := bands[0].right-bands[0].left, bands[1].right-bands[1].left; long < 2*short {
+		t.Errorf("the periods are %.0f and %.0f points wide", long, short)
+	}
+	if findShapes(c, pen{color: shadeGray}) != nil {
+		t.Error("some time is shaded, although the objective has no window")
+	}
 }
 
 func TestOverloadedP99IsStillRising(t *testing.T) {
@@ -62,12 +78,16 @@ func TestRampShowsItsPeak(t *testing.T) {
 	checkTitle(t, c, "P99 latency at the peak")
 	findLabel(t, c, "misses SLO")
 	findLabel(t, c, "CPU of the busiest node")
+	checkLabelCount(t, c, "Load: 2.7", 1) // The last 5% of a ramp to 2800/s average 2730/s.
 	if !crossesLimit(c, false) {
 		t.Error("P99 stays below the limit")
 	}
 	c = findChart(t, charts, "throughput")
 	checkTitle(t, c, "Throughput at the peak")
-	checkLabelCount(t, c, "2.7", 1) // The last 5% of a ramp to 2800/s average 2730/s.
+	checkLabelCount(t, c, "2.7", 2) // the load and the throughput
+	if shaded := findShapes(c, pen{color: shadeGray}); len(shaded) != 1 {
+		t.Errorf("got the shaded areas %v, want the peak", shaded)
+	}
 }
 
 func TestTimelineShowsTheWorkloadOfTheSLO(t *testing.T) {

@@ -15,15 +15,14 @@ const (
 	maxTimelines = 24  // maximum number of strategies in a chart over time
 	maxSteps     = 150 // maximum number of points per line; more would only show noise
 
-	minTimelineCPU    = 0.25 // utilization that some node must reach for CPU to take space from P99
-	minTimelineErrors = 0.01 // likewise for the error rate
+	minTimelineCPU = 0.25 // utilization that some node must reach for CPU to take space from P99
 )
 
 // A timeline is a strategy's time series, merged into steps.
 type timeline struct {
 	strategy
 	duration    float64   // length of the run, in seconds
-	times       []float64 // midpoint of each step, in seconds
+	edges       []float64 // start of each step and end of the last, in seconds
 	throughput  []float64 // successful operations per second
 	attemptRate []float64 // successful and failed operations per second
 	redirects   []float64 // MOVED and ASK replies per second
@@ -54,7 +53,7 @@ func newTimeline(s strategy, first, steps int) timeline {
 			p99 = max(p99, bucketValue(series.P99, i))
 		}
 		t.redirects = append(t.redirects, redirected/float64(end-start))
-		t.times = append(t.times, float64(start+end)/2*series.Bucket)
+		t.edges = append(t.edges, float64(start)*series.Bucket)
 		t.throughput = append(t.throughput, served/float64(end-start))
 		t.attemptRate = append(t.attemptRate, (served+failed)/float64(end-start))
 		t.p99 = append(t.p99, p99)
@@ -67,6 +66,7 @@ func newTimeline(s strategy, first, steps int) timeline {
 			perStep = max(perStep, int(min(p99/1e6/series.Bucket, float64(n)/10)))
 		}
 	}
+	t.edges = append(t.edges, t.duration)
 	return t
 }
 
@@ -237,7 +237,6 @@ func (r *run) totalColumn() column {
 // and the CPU of the busiest node, if that may explain it.
 func (r *run) p99Timeline(p99 reports.Goal) *Chart {
 	timelines := r.timelines(p99.Quantity)
-	var about string
 	var values, errorRates []float64
 	for _, t := range timelines {
 		values = append(append(values, t.p99...), p99.Readings[t.Name].Limit)
@@ -248,12 +247,14 @@ func (r *run) p99Timeline(p99 reports.Goal) *Chart {
 		share:   1,
 		axis:    func(ticks int) axis { return latencyAxis(values, ticks+1) },
 		draw: func(t timeline, f *figure, p panel) {
+			t.drawFailures(f, p)
 			t.drawLine(f, p, t.p99, true)
 			t.drawLimit(f, p, p99)
 		},
 	}}
-	if quantile(errorRates, 1) >= minTimelineErrors {
-		about = " P99 covers only the operations that succeed."
+	about := " Each point is the P99 of a short interval, so a line can exceed the number on the left."
+	if quantile(errorRates, 1) >= reports.BeyondP99 {
+		about = " " + reports.SuccessesOnly + " Dark gray marks the time in which at least 1% fail." + about
 		columns = append(columns, column{
 			heading: "Error rate",
 			axis:    func(int) axis { return linearAxis(errorRates, 2, text.Percent) },
@@ -285,18 +286,37 @@ func (t timeline) errorRates() []float64 {
 	return rates
 }
 
+// drawFailures marks the periods in which too many operations fail for the P99 of the others to mean much.
+func (t timeline) drawFailures(f *figure, p panel) {
+	const name = "operations fail"
+	rates := t.errorRates()
+	for start, end := 0, 0; end <= len(rates); end++ {
+		if end < len(rates) && rates[end] >= reports.BeyondP99 {
+			continue
+		}
+		if end > start {
+			left, right := p.at(t.edges[start], 0).x, p.at(t.edges[end], 0).x
+			f.rect(failureGray, box{left, p.top, right, p.bottom})
+			if right-left > smallStyle.width(name) {
+				f.tryText(name, smallStyle.withColor(ink), point{(left + right) / 2, p.bottom - 7}, alignCenter)
+			}
+		}
+		start = end + 1
+	}
+}
+
 // timelineChart draws a row of panels for each timeline, labeled with its value of g. The notes
 // explain what the columns draw, each after a space.
 func (r *run) timelineChart(name, notes string, g reports.Goal, timelines []timeline, columns ...column) *Chart {
 	const nameWidth, tickWidth = 150, 48
-	c := r.newChart(name, r.title(g), notes+r.timelineNotes(timelines, g))
+	c := r.newChart(name, r.title(g), r.windowNote(timelines, g)+notes+r.timelineNotes(timelines))
 	f, heading := c.figure, noteStyle.withColor(ink).withBold(true)
 	height := max(56, min(150, 240/float64(len(timelines))))
 	f.height += 15
 	for i, t := range timelines {
 		top, left := f.height+16, float64(marginLeft+nameWidth)
 		nameBottom := t.drawName(f, top, nameWidth, g)
-		from, to := t.bounds(g.Readings[t.Name].Window)
+		from, to, hasWindow := t.bounds(g.Readings[t.Name].Window)
 		for _, col := range columns {
 			timeAxis := linearAxis([]float64{t.duration}, min(6, int(10*col.share)), text.Seconds)
 			if t.duration > 0 {
@@ -307,8 +327,9 @@ func (r *run) timelineChart(name, notes string, g reports.Goal, timelines []time
 			if i == 0 {
 				f.text(heading.fit(col.heading, p.right-p.left), heading, point{p.left, top - 25}, alignLeft)
 			}
-			f.rect(shadeGray, box{p.left, p.top, p.at(from, 0).x, p.bottom})
-			f.rect(shadeGray, box{p.at(to, 0).x, p.top, p.right, p.bottom})
+			if hasWindow {
+				f.rect(shadeGray, box{p.at(from, 0).x, p.top, p.at(to, 0).x, p.bottom})
+			}
 			p.drawAxes(f, smallStyle)
 			col.draw(t, f, p)
 			drawEvents(f, p, t.events())
@@ -320,9 +341,9 @@ func (r *run) timelineChart(name, notes string, g reports.Goal, timelines []time
 	return c
 }
 
-// bounds returns the start and the end of w in seconds. It returns those of the measured interval if w is zero, or
-// depends on a time that the result does not have.
-func (t timeline) bounds(w result.Window) (from, to float64) {
+// bounds returns the start and the end of w in seconds. It returns false if w is zero, or depends on a time that the
+// result does not have.
+func (t timeline) bounds(w result.Window) (from, to float64, ok bool) {
 	times := map[string]float64{"": 0}
 	for _, e := range slices.Backward(t.events()) {
 		times[e.Name] = e.Seconds
@@ -331,22 +352,41 @@ func (t timeline) bounds(w result.Window) (from, to float64) {
 	to, hasTo := times[w.ToEvent]
 	for _, m := range t.Migrations {
 		if w.ToEnd && m.Event == w.ToEvent && m.SeedsCompleted == m.Seeds {
-			return m.Start.Mean, m.Start.Mean + m.Duration.Mean/1e6
+			return m.Start.Mean, m.Start.Mean + m.Duration.Mean/1e6, true
 		}
 	}
 	if w == (result.Window{}) || w.ToEnd || !hasFrom || !hasTo {
-		return t.warmup(), t.duration
+		return 0, 0, false
 	}
-	return from + w.From.Seconds(), to + w.To.Seconds()
+	return from + w.From.Seconds(), to + w.To.Seconds(), true
+}
+
+// windowNote says which time the values of g cover, unless that is the whole chart.
+func (r *run) windowNote(timelines []timeline, g reports.Goal) string {
+	isShaded := slices.ContainsFunc(timelines, func(t timeline) bool {
+		_, _, ok := t.bounds(g.Readings[t.Name].Window)
+		return ok
+	})
+	switch {
+	case isShaded && g.AtPeak:
+		peak := "the load is highest"
+		if timelines[0].Peak == nil {
+			peak = "the job has just started"
+		}
+		return " The numbers on the left cover the peak: the shaded time, when " + peak +
+			". The limit also applies to the whole run."
+	case isShaded:
+		return " The numbers on the left cover the shaded time."
+	case r.Warmup > 0:
+		return " The warm-up ends at " + text.Seconds(r.Warmup) + "."
+	}
+	return ""
 }
 
 // timelineNotes explains the marks that all charts over time share.
-func (r *run) timelineNotes(timelines []timeline, g reports.Goal) (notes string) {
+func (r *run) timelineNotes(timelines []timeline) (notes string) {
 	if slices.ContainsFunc(timelines, func(t timeline) bool { return len(t.Migrations) > 0 }) {
 		notes += " A black bar marks a slot migration."
-	}
-	if r.Warmup > 0 || g.Quantity.HasWindow() {
-		notes += " The " + g.Name + " leaves out the shaded time."
 	}
 	if len(r.Seeds) > 1 {
 		notes += " Lines are means over the seeds."
@@ -416,7 +456,7 @@ func (t timeline) drawDeadline(f *figure, p panel, g reports.Goal) {
 func (t timeline) points(p panel, values []float64) []point {
 	points := make([]point, len(values))
 	for i, v := range values {
-		points[i] = p.at(t.times[i], v)
+		points[i] = p.at((t.edges[i]+t.edges[i+1])/2, v)
 	}
 	return points
 }

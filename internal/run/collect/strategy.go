@@ -85,6 +85,12 @@ func (r *Run) Peak(w result.Window) *result.Peak {
 		Throughput: measure(metric.Throughput),
 		P99:        measure(metric.P99),
 	}
+	for i, workload := range r.clients.workloads {
+		if r.clients.groups[i].job == nil {
+			selector := map[string]string{"workload": workload.Spec.Name}
+			peak.Offered += r.Value(result.Quantity{Metric: metric.OfferedLoad, Selector: selector, Window: w})
+		}
+	}
 	bucket := r.cl.Span.Bucket
 	first, end := int((w.From+bucket-1)/bucket), int(w.To/bucket)
 	if first >= end { // The window contains no whole bucket.

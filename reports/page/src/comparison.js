@@ -33,11 +33,13 @@ function sweepMetric({ title, log, unit, rows, reference }) {
 }
 
 /** Draws each reports.Comparison of the content, side by side if there is room. */
-export function drawComparisons({ charts, provenance }, runs, onSelect) {
+export function drawComparisons({ charts, load, provenance }, runs, onSelect) {
   const panels = (charts ?? []).map(() => el("div"));
   setChildren(
     byId("charts"),
-    panels.map((panel, i) => el("div", {}, el("h3", {}, charts[i].title), panel)),
+    panels.map((panel, i) =>
+      el("div", {}, el("h3", {}, charts[i].title), panel, el("p", { class: "small" }, charts[i].note)),
+    ),
   );
   for (const [i, panel] of panels.entries()) {
     const rows = charts[i].rows.map((row) => {
@@ -48,10 +50,10 @@ export function drawComparisons({ charts, provenance }, runs, onSelect) {
     drawRowChart(panel, { ...charts[i], rows });
   }
   byId("charts-note").textContent = [
+    load,
     `${provenance}.`,
     charts && "Blue (✓) meets the SLO, and red (✗) misses it.",
     charts && runs[0].strategy.seeds_finished > 1 ? "Error bars are 95% confidence intervals." : "",
-    "Click a strategy to play it back.",
   ].join(" ");
 }
 

@@ -8,17 +8,16 @@ const paragraphs = (text) => text.trim().split(/\n\n+/);
 
 /** Renders the title, the question and the answer. lead is the first run that improves on the baseline, if any. */
 export function renderVerdict(content, baseline, lead) {
-  const { result, title, action, headline, mechanism } = content;
+  const { result, title, headline, answer, mechanism } = content;
   document.title = `${title} · hotslot`;
   byId("title").textContent = title;
   byId("model").textContent = content.model;
   setChildren(byId("warning"), content.partial, content.failure && ` ${content.failure}`);
 
   byId("question").textContent = paragraphs(result.scenario.description)[0];
-  // A fix is named only after the reader has been told what it is.
-  byId("action").textContent = action || headline;
-  byId("action").hidden = !headline;
-  byId("headline").textContent = action && headline;
+  byId("headline").textContent = headline;
+  byId("headline").hidden = !headline;
+  byId("answer").textContent = answer;
   byId("mechanism").textContent = mechanism;
   byId("mechanism").hidden = !mechanism;
 
@@ -28,13 +27,7 @@ export function renderVerdict(content, baseline, lead) {
     text: `To search for a fix, run: ${commandLine(["advise", argumentsOf(result)[0]])}`,
   };
   setChildren(byId("verdict"), content.opening?.map(verdictRow), isUnsolved && verdictRow(nextStep));
-  // The headline is not repeated. A line that continues it takes over its label.
-  const closing = content.closing
-    ?.map((line, i, lines) =>
-      lines[i - 1]?.text === headline && !line.label ? { ...line, label: "RESULT" } : line,
-    )
-    .filter(({ text }) => text !== headline);
-  setChildren(byId("other-verdicts"), closing?.map(verdictRow), content.notes?.map(verdictRow));
+  setChildren(byId("other-verdicts"), content.closing?.map(verdictRow), content.notes?.map(verdictRow));
 }
 
 /** Renders the recommended settings, the assumptions, the detail tables and the scenario's source. */

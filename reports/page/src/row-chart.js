@@ -21,6 +21,7 @@ export function drawRowChart(container, { title, log, reference, unit, rows }) {
   const limits = [...new Set(rows.filter((row) => row.reference > 0).map((row) => format(row.reference)))];
   const top = 1.6 * em(); // With or without a limit, so that the rows of adjacent charts line up.
   const barHeight = 1.3 * em();
+  const nameHeight = namesAbove ? 1.25 * em() : 0;
   const rowHeight = barHeight + (namesAbove ? 1.8 : 0.7) * em();
   const bottom = top + rows.length * rowHeight;
 
@@ -54,7 +55,8 @@ export function drawRowChart(container, { title, log, reference, unit, rows }) {
       to > from &&
         !row.open_ended &&
         el("path", { class: "error-bar", d: `M${x(from)} ${middle - 4}v8m0-4H${x(to)}m0-4v8` }),
-      row.reference > 0 && line(x(row.reference), rowTop, x(row.reference), rowTop + rowHeight, "target"),
+      row.reference > 0 &&
+        line(x(row.reference), rowTop + nameHeight, x(row.reference), rowTop + rowHeight, "target"),
       namesAbove
         ? text(0, rowTop + em(), truncate(row.name, width / textWidth("x")), "halo")
         : text(0, middle + 4, row.name),

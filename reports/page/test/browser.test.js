@@ -267,9 +267,10 @@ test("fits narrow and wide windows", async () => {
 
 test("opens with the answer and the comparison, on a laptop and on a phone", async () => {
   const page = await open("counter");
-  const headline = await page.innerText("#headline");
-  assert.equal(await page.locator("main").getByText(headline).count(), 1);
+  const answer = await page.innerText("#answer");
+  assert.equal(await page.locator("main").getByText(answer).count(), 1);
   assert.deepEqual(await page.locator("#charts h3").allTextContents(), ["P99 latency", "Throughput"]);
+  assert.match(await page.innerText("#charts-note"), /^Load: \d+k ops\/s/);
   for (const [size, chartsInView] of [
     [{ width: 1366, height: 660 }, 2],
     [{ width: 390, height: 844 }, 1],
@@ -280,6 +281,12 @@ test("opens with the answer and the comparison, on a laptop and on a phone", asy
     assert.ok(y + height <= size.height, `the comparison ends at ${y + height} px`);
   }
   assert.deepEqual(await page.locator("#strategies th.number:visible").allTextContents(), ["P99 latency"]);
+  const [name, limit] = await Promise.all(
+    [".halo", ".target"].map((part) => page.locator(`#charts ${part}`).first().boundingBox()),
+  );
+  assert.ok(limit.y >= name.y + name.height - 2, "the limit strikes through a name");
+  await page.emulateMedia({ media: "print" });
+  assert.doesNotMatch(await page.innerText("#comparison"), /Click/);
 });
 
 test("prints in the light theme and then restores the dark one", async () => {
