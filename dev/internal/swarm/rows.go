@@ -45,8 +45,12 @@ func (j *judge) checkRows(a *result.Advice) error {
 			j.misses = append(j.misses, fmt.Sprintf("advise has %+v, but run has %+v", row, run.Strategies[i]))
 		}
 	}
-	j.checkClaims(advised, reports.NewAdviceContent(a).Headline, plots.ForAdvice(a))
-	j.checkClaims(run, reports.NewContent(r).Headline, plots.ForResult(r))
+	answer := reports.NewAdviceContent(a).Headline
+	if a.Result.Lead() != nil { // The headline is then an instruction, and the claim below it has no named subject.
+		answer = reports.Conclusion(result.Rounded(a.Result))
+	}
+	j.checkClaims(advised, answer, plots.ForAdvice(a))
+	j.checkClaims(run, reports.Conclusion(result.Rounded(r)), plots.ForResult(r))
 	return nil
 }
 
