@@ -27,10 +27,10 @@ type Portion struct {
 	ResultingSize int64 `toml:"-"`
 }
 
-// The settings that a tenant does not inherit, because they identify or count its keys or limit its workers,
+// The settings that a tenant does not inherit, because they identify or count its keys,
 // and those that it cannot set, because its share determines its load.
 var (
-	tenantOwnSettings  = strings.Fields("key keys tags fields count total_size slots tag_weights burst_tag rate_limit")
+	tenantOwnSettings  = strings.Fields("key keys tags fields count total_size slots tag_weights burst_tag")
 	tenantLoadSettings = strings.Fields("rate read_rate workers steps ramp")
 )
 
@@ -237,7 +237,11 @@ func (b *binder) splitOffTenants(all *value, whole *Workload, s *Settings) {
 		const undivided = "%s is missing. Divide the %[1]s between this tenant and %s"
 		b.failIf(w.Consumers > 0 && !isOwn("consumers"), t, undivided, "consumers", whole.Name)
 		b.failIf(w.Workers > 0 && w.Kind.Info().Periodic && !isOwn("workers"), t, undivided, "workers", whole.Name)
-		w.keepShare(w.Fraction)
+		limit := w.RateLimit
+		w.Spec = w.Scale(w.Fraction)
+		if isOwn("rate_limit") {
+			w.RateLimit = limit
+		}
 		if !t.has("count") && !t.has("total_size") && w.KeyList == nil &&
 			strings.Contains(patternVerbs(w.KeyPattern), "d") {
 			w.Count, w.TotalSize = max(1, int(float64(count)*w.Fraction)), int64(float64(size)*w.Fraction)
@@ -257,15 +261,8 @@ func (b *binder) splitOffTenants(all *value, whole *Workload, s *Settings) {
 		whole.Count = max(1, whole.Count)
 	}
 	if share > 0 && share < 1 {
-		whole.keepShare(1 - share)
+		whole.Spec = whole.Scale(1 - share)
 	}
-}
-
-// keepShare reduces the load of w to a fraction. A rate limit belongs to the workers of w, and so stays.
-func (w *Workload) keepShare(fraction float64) {
-	limit := w.RateLimit
-	w.Spec = w.Scale(fraction)
-	w.RateLimit = limit
 }
 
 // HasTenants reports whether part of the named workload's load has been split off into

@@ -54,9 +54,9 @@ func TestTenantOfEachKind(t *testing.T) {
 		{"kind = 'batch'\nkeys = '{t%t}:%d'\ntags = 5\ncount = 800\nsize = 10\nsame_slot = true\nrate = '400/s'\n",
 			"keys = '{acme}:%d'", load{rate: 300, size: 10}, load{rate: 100, size: 10}},
 		{job, "keys = '{acme}:%d'\nworkers = 5\nrate_limit = '500/s'",
-			load{rateLimit: 4000, size: 300, workers: 8}, load{rateLimit: 500, size: 100, workers: 5}},
+			load{rateLimit: 3000, size: 300, workers: 8}, load{rateLimit: 500, size: 100, workers: 5}},
 		{job, "keys = '{acme}:%d'\nworkers = 2",
-			load{rateLimit: 4000, size: 300, workers: 8}, load{size: 100, workers: 2}},
+			load{rateLimit: 3000, size: 300, workers: 8}, load{rateLimit: 1000, size: 100, workers: 2}},
 		{queue, "keys = 'acme:jobs'\nconsumers = 5", load{rate: 300, consumers: 20}, load{rate: 100, consumers: 5}},
 	} {
 		s := lastSettings(t, "[workload.app]\n"+tt.whole+"[workload.acme]\npart_of = 'app'\nshare = 0.25\n"+tt.tenant)
