@@ -330,7 +330,11 @@ func (p *pass) coverSLOs() {
 // blameBottleneck makes the most harmful finding explain c, a limit on throughput, if clients can notice it and the
 // offered load is not simply too low.
 func (p *pass) blameBottleneck(c result.Condition) {
-	isOutOfReach := c.Quantity.Metric == metric.Throughput && !p.s.IsClosedLoop() && p.s.Offered < float64(c.Low)
+	load := c.Quantity // with its window and workload
+	load.Metric = metric.OfferedLoad
+	offered := p.Value(load) // 0 for a closed loop
+	isOutOfReach := c.Quantity.Metric == metric.Throughput && !p.s.IsClosedLoop() &&
+		offered > 0 && offered < float64(c.Low)
 	if len(p.found) == 0 || isOutOfReach {
 		return
 	}

@@ -118,3 +118,9 @@ func TestThroughputBeyondTheLoad(t *testing.T) {
 		t.Errorf("got %+v, want a stall that explains no SLO", d)
 	}
 }
+
+// The load that counts is that of the objective's window, which here is far above the mean.
+func TestThroughputWithinTheLoadOfItsWindow(t *testing.T) {
+	const slo = "throughput from 8s to 9s > 2500/s"
+	checkExplains(t, disturbed(t, disturbances[3].at("rush", 8000, 1000), slo), slo, "hot-key", "rush", "")
+}
