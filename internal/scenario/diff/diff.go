@@ -3,8 +3,8 @@
 //
 // The question is what a system is asked to withstand: the rates, their steps and the popularity of keys, unplanned
 // faults, when and where a planned operation takes place, and the measured period. Everything else is the system,
-// including the network, a new workload, and how a planned operation is carried out. Only a change to the system can
-// be a fix.
+// including the network, a new workload, how a planned operation is carried out, and when capacity follows the load.
+// Only a change to the system can be a fix.
 package diff
 
 import (
@@ -17,6 +17,7 @@ import (
 	"hotslot/internal/scenario"
 	"hotslot/result"
 	"hotslot/sim/fault"
+	"hotslot/workloads"
 )
 
 // A Difference is what follows from a change of the settings, before anything is simulated.
@@ -107,11 +108,13 @@ func (v sides) rateFactor(was, is *scenario.Workload) float64 {
 }
 
 // hasSamePattern reports whether two workloads spread their load in the same way over time and over their keys.
+// The weights of tags count only if both have tags.
 func hasSamePattern(a, b *scenario.Workload) bool {
 	pattern := func(w *scenario.Workload) []any {
-		return []any{w.Steps, w.Ramp, w.OnOff, w.Popularity, w.WritePopularity, w.Weights, w.TagWeights}
+		return []any{w.Steps, w.Ramp, w.OnOff, w.Popularity, w.WritePopularity, w.Weights}
 	}
-	return reflect.DeepEqual(pattern(a), pattern(b))
+	haveTags := a.Tags != workloads.Tags{} && b.Tags != workloads.Tags{}
+	return reflect.DeepEqual(pattern(a), pattern(b)) && (!haveTags || slices.Equal(a.TagWeights, b.TagWeights))
 }
 
 // workload returns the workload of s with the given name, or nil.
@@ -167,8 +170,8 @@ func (v sides) asksTheSame(was *fault.Event, is fault.Event) bool {
 	case isPlanned(was):
 		// Where slots go is the system's choice.
 		isSameTarget := was.MovesSlots() || reflect.DeepEqual(was.Nodes, is.Nodes)
-		return isPlanned(&is) && reflect.DeepEqual(was.When, is.When) && isSameTarget &&
-			commandTime(&is) >= (1-rounding)*commandTime(was)
+		isSameTime := v.followsLoad(was) || reflect.DeepEqual(was.When, is.When)
+		return isPlanned(&is) && isSameTime && isSameTarget && commandTime(&is) >= (1-rounding)*commandTime(was)
 	}
 	// An operator can delay the restart after a crash, and can keep the data by turning on persistence.
 	if was.Restarts() && is.For > was.For {
@@ -178,6 +181,13 @@ func (v sides) asksTheSame(was *fault.Event, is fault.Event) bool {
 		is.KeepData = was.KeepData
 	}
 	return reflect.DeepEqual(*was, is)
+}
+
+// followsLoad reports whether e adds capacity for a load that changes or sets off an alert. Otherwise its migration is
+// the test itself, and another time could only hide it.
+func (v sides) followsLoad(e *fault.Event) bool {
+	changes := func(w scenario.Workload) bool { return len(w.Steps) > 0 || w.Ramp != nil }
+	return e.Do == fault.DoScaleOut && (e.When.Alert != nil || slices.ContainsFunc(v.before.Workloads, changes))
 }
 
 // commandTime returns the work of a slow command in seconds, or in seconds per second if it repeats without end.

@@ -106,3 +106,37 @@ func TestCaveats(t *testing.T) {
 		}
 	}
 }
+
+// Each case has a baseline of its own.
+func TestQuestionOfOtherBaselines(t *testing.T) {
+	const (
+		keys   = `workload.w = { kind = "keys", keys = "k:%d", count = 99, rate = "9/s" }; [strategy.baseline]; `
+		ramp   = `workload.w.ramp = { to = "99/s", over = "9s" }; `
+		tags   = `workload.w = { keys = "{%t}:%d", tags = 9`
+		add    = `event.e = { do = "scale-out", node = "added 0", `
+		at5s   = add + `at = "5s" }`
+		at0s   = add + `at = "0s" }`
+		onLoad = add + `when = "node.utilization.max > 60% for 2s" }`
+	)
+	for _, tt := range []struct {
+		before, after string
+		isSame        bool
+	}{
+		{onLoad, at5s, true},
+		{onLoad, strings.Replace(onLoad, "60%", "40%", 1), true},
+		{ramp + at5s, ramp + at0s, true},
+		{at5s, at0s, false}, // That only hides the migration in the warm-up.
+		{at5s, onLoad, false},
+		{tags + `, tag_weights = [80, 20] }`, "", true},
+		{tags + `, tag_weights = [80, 20] }`, tags + ` }`, false},
+	} {
+		text := strings.ReplaceAll(`duration = "30s"; `+keys+tt.before+"; [strategy.changed]; "+tt.after, "; ", "\n")
+		s, err := scenario.Parse("f.toml", []byte(text), scenario.Options{})
+		if err != nil {
+			t.Fatal(err)
+		}
+		if got := Between(&s.Strategies[0], &s.Strategies[1]).Question; (got == nil) != tt.isSame {
+			t.Errorf("from %s to %s: the question differs by %v", tt.before, tt.after, got)
+		}
+	}
+}
