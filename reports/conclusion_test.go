@@ -33,6 +33,8 @@ func TestConclusion(t *testing.T) {
 	far := row("b", result.Fail, 5000, 3, 0)
 	idle := passes("a", 3, 0)
 	idle.TradeOffs = []result.TradeOff{{Kind: result.WorkloadOff, Subject: "reports"}}
+	buffers := passes("a", 3, 0)
+	buffers.TradeOffs = []result.TradeOff{{Kind: result.BufferedWrites, Value: 100e3}}
 	overloaded := row("now", result.Fail, 1, 3, 100)
 	overloaded.SLO.Thresholds[0].Quantity.Metric = metric.Overloaded
 	type rows = []result.Strategy
@@ -48,6 +50,8 @@ func TestConclusion(t *testing.T) {
 		{rows{row("now", result.Fail, 9000, 3, 1796), passes("a", 3, 1799)},
 			"a lowers the P99 from 9.00 ms to 900 µs."},
 		{rows{now, idle}, "a lowers the P99 from 9.00 ms to 900 µs. The price: turns off the workload reports."},
+		{rows{now, buffers},
+			"a lowers the P99 from 9.00 ms to 900 µs. The price: a client crash loses up to 100 ms of writes."},
 		{rows{now, near, far}, "No strategy meets the SLO. a lowers the P99 from 9.00 ms to 2.00 ms."},
 	} {
 		if got := Conclusion(&result.Result{Strategies: test.rows}); got != test.want {

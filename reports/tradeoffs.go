@@ -113,7 +113,7 @@ func formatTradeOff(c result.TradeOff) string {
 	case result.StaleReads:
 		return fmt.Sprintf("%s stale reads (%s old)", text.Percent(n), text.Micros.Short(c.AgeUs))
 	case result.BufferedWrites:
-		return "writes buffered for " + text.Micros.Short(n)
+		return "a client crash loses up to " + text.Micros.Short(n) + " of writes"
 	case result.LostDurability:
 		return "weaker durability"
 	case result.CrossSlotErrors:
