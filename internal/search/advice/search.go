@@ -367,12 +367,8 @@ func (s *search) ranked() (listed []*Candidate) {
 		isNeedless := slices.ContainsFunc(all, func(part *Candidate) bool {
 			return part != c && part.isPartOf(c) && !s.achievesMore(c, part)
 		})
-		hasRefutedPart := slices.ContainsFunc(all, func(part *Candidate) bool {
-			return part.isPartOf(c) && part.Result.IsRefuted()
-		})
-		// Readers want to see that the obvious fix was tried, why one that meets the SLO is not recommended, and
-		// what it takes to repair that.
-		if len(c.Proposals) == 1 || hasRefutedPart && (c.Result.IsRefuted() || c.Result.SLO.IsMet()) {
+		// Readers want to see that the obvious fix was tried, and why one that meets the SLO is not recommended.
+		if len(c.Proposals) == 1 || c.Result.IsRefuted() {
 			listed = append(listed, c)
 		} else if c.Result.Improves && !isNeedless && combinations[c.Result.SLO.Verdict] < maxCombinations {
 			listed = append(listed, c)
@@ -382,27 +378,40 @@ func (s *search) ranked() (listed []*Candidate) {
 	return listed
 }
 
-// leaders returns the candidates to recommend: the first and, if that has a catch or misses the SLO, the best one
-// that does not. An option that asks for less work gets an alternative that does all of it, even one with a catch.
+// leaders returns the candidates to recommend: the first and, if it is another, the best one with the least drawback.
 func (s *search) leaders() []*Candidate {
-	all := s.ranked()
-	if len(all) == 0 || !all[0].Result.Improves {
+	all := slices.DeleteFunc(s.ranked(), func(c *Candidate) bool { return !c.Result.Improves })
+	if len(all) == 0 {
 		return nil
 	}
-	first := all[0].Result
-	i := slices.IndexFunc(all, func(c *Candidate) bool {
-		if first.SLO.IsMet() {
-			return c.isSolution() && !c.Result.HasCatch()
-		}
-		return c.Result.Improves && c.Result.SLO.IsMet()
-	})
-	if i < 0 {
-		i = slices.IndexFunc(all, func(c *Candidate) bool { return c.isSolution() && c.Result.AsksForLess == nil })
+	safest := slices.MinFunc(all, func(a, b *Candidate) int { return cmp.Compare(a.drawback(), b.drawback()) })
+	return slices.Compact([]*Candidate{all[0], safest})
+}
+
+// A drawback is a reason to want an alternative to an option. A greater one is worse.
+type drawback int
+
+const (
+	noDrawback drawback = iota
+	hasCatch
+	leavesOutWork // that its caveat calls unnecessary
+	isNoSolution
+	missesSLO
+)
+
+// drawback returns the worst drawback of c.
+func (c *Candidate) drawback() drawback {
+	switch {
+	case !c.Result.SLO.IsMet():
+		return missesSLO
+	case !c.isSolution():
+		return isNoSolution
+	case c.Result.AsksForLess != nil:
+		return leavesOutWork
+	case c.Result.HasCatch():
+		return hasCatch
 	}
-	if i <= 0 {
-		return all[:1]
-	}
-	return []*Candidate{all[0], all[i]}
+	return noDrawback
 }
 
 // side returns where the changes of c are made.
