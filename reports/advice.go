@@ -22,15 +22,14 @@ const interruptedSearch = "The search was interrupted, so some options may not h
 // it describes every option and the experiments behind the answer.
 func Advice(a *result.Advice, withDetails bool) *doc.Document {
 	a = result.Rounded(a)
-	shown := a
+	r := a.Result
 	if !withDetails {
-		shown = withoutRejected(a)
+		r = Shortlist(a)
 	}
-	r := shown.Result
 	d := Result(r, false)
 	d.Blocks = []doc.Block{
 		{Lines: adviceProblemLines(a, withDetails)}, {Lines: recommendationLines(a)}, {Lines: disallowedLines(a)},
-		{Lines: adviceSLOLines(shown)}, {Table: strategies(r, r.Ordered())},
+		{Lines: adviceSLOLines(r)}, {Table: strategies(r, r.Ordered())},
 	}
 	if withDetails {
 		d.Add(adviceDetails(a)...)
@@ -46,29 +45,28 @@ func Advice(a *result.Advice, withDetails bool) *doc.Document {
 			d.Add(codeBlocks(a.Provider, m)...)
 		}
 	}
-	if len(a.Mitigations)+len(a.RuledOut)+len(a.NotTried) > len(shown.Mitigations) {
+	if len(a.Result.Strategies)+len(a.RuledOut)+len(a.NotTried) > len(r.Strategies) {
 		d.Add(doc.Paragraph("", "Add --details to see the options that were rejected or not tried."))
 	}
 	return d
 }
 
-// withoutRejected returns a with only the recommended options and the runner-up. Unless there is a solution, it also
-// keeps the options that a longer run might show to be one.
-func withoutRejected(a *result.Advice) *result.Advice {
-	short, r := *a, *a.Result
-	short.Result, short.Mitigations = &r, nil
+// Shortlist returns the result of a with only the strategies that its table, its charts and its HTML report compare:
+// the original, the recommended options and the runner-up. Unless there is a solution, it also keeps the options that
+// a longer run might show to be one.
+func Shortlist(a *result.Advice) *result.Result {
+	r, lead := *a.Result, a.Result.Lead()
+	r.Partial = r.Partial || a.Partial
 	r.Strategies, r.Order = []result.Strategy{r.Strategies[0]}, []string{r.Strategies[0].Name}
-	lead := a.Result.Lead()
 	for _, m := range a.Mitigations {
 		s := a.Result.Strategy(m.Name)
 		isRunnerUp := r.Decision != nil && r.Decision.RunnerUp == m.Name
 		isOpen := s.SLO.NeededS > 0 && s.SLO.Verdict == result.Inconclusive && (lead == nil || !lead.SLO.IsMet())
 		if m.Recommended || isRunnerUp || isOpen {
-			short.Mitigations = append(short.Mitigations, m)
 			r.Strategies, r.Order = append(r.Strategies, *s), append(r.Order, m.Name)
 		}
 	}
-	return &short
+	return &r
 }
 
 // adviceDetails returns every option with its settings, and the details of the runs.
@@ -97,9 +95,9 @@ func adviceDetails(a *result.Advice) []doc.Block {
 }
 
 // adviceSLOLines returns the SLO, and the events that the runs did not reach.
-func adviceSLOLines(a *result.Advice) []doc.Line {
-	original := &result.Result{Strategies: a.Result.Strategies[:1]}
-	return append(sloLines(a.Result), findingLines(original, rule.MissedEvent, "NOT TESTED")...)
+func adviceSLOLines(r *result.Result) []doc.Line {
+	original := &result.Result{Strategies: r.Strategies[:1]}
+	return append(sloLines(r), findingLines(original, rule.MissedEvent, "NOT TESTED")...)
 }
 
 var sideWords = map[result.Side]string{
@@ -112,10 +110,13 @@ var sideWords = map[result.Side]string{
 func recommendationLines(a *result.Advice) (lines []doc.Line) {
 	r := a.Result
 	base := &r.Strategies[0]
+	caution := headroomLines([]*result.Strategy{base})
 	if r.Lead() == nil {
-		return resultLines(r, adviceConclusion(a))
+		return append(resultLines(r, adviceConclusion(a)), caution...)
 	}
-	if base.SLO.IsMet() {
+	if caution != nil {
+		lines = append([]doc.Line{line("RESULT", base.Name+" meets the SLO.")}, caution...)
+	} else if base.SLO.IsMet() {
 		lines = append(lines, line("RESULT", base.Name+" already meets the SLO, so a change is optional."))
 	}
 	for i, m := range a.Mitigations {

@@ -27,19 +27,6 @@ func Charted(r *result.Result) (all []Goal) {
 	return all
 }
 
-// Shortlist returns the result of a with only the strategies that its charts and its HTML report compare: the
-// original, the recommendations and the first options.
-func Shortlist(a *result.Advice) *result.Result {
-	const firstOptions = 3
-	r := *a.Result
-	r.Partial = r.Partial || a.Partial
-	r.Strategies = slices.DeleteFunc(slices.Clone(r.Strategies), func(s result.Strategy) bool {
-		i := slices.IndexFunc(a.Mitigations, func(m result.Mitigation) bool { return m.Name == s.Name })
-		return i >= firstOptions && !a.Mitigations[i].Recommended
-	})
-	return &r
-}
-
 // FindObjective returns the most important of the [Objectives] whose quantity matches.
 func FindObjective(r *result.Result, matches func(result.Quantity) bool) (_ Goal, ok bool) {
 	for _, g := range Objectives(r) {

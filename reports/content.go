@@ -162,7 +162,7 @@ func NewAdviceContent(a *result.Advice) *Content {
 	r := Shortlist(a)
 	c := NewContent(r)
 	c.Opening = pageLines(adviceProblemLines(a, false))
-	c.Closing = pageLines(append(c.setAnswer(r, recommendationLines(a)), adviceSLOLines(a)...))
+	c.Closing = pageLines(append(c.setAnswer(r, recommendationLines(a)), adviceSLOLines(r)...))
 	for _, m := range a.Mitigations {
 		if r.Strategy(m.Name) == nil {
 			continue

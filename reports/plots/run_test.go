@@ -259,13 +259,14 @@ func TestAdviceRanksMitigations(t *testing.T) {
 		newStrategy("costly", 180e3, 300), newStrategy("cheap", 180e3, 400))
 	r.Order = []string{"today", "cheap", "costly", "useless"}
 	r.Strategies[3].Improves = true
+	r.Decision = &result.Decision{RunnerUp: "costly"}
 	a := &result.Advice{
 		Result:      r,
-		Mitigations: []result.Mitigation{{Name: "cheap"}, {Name: "costly"}, {Name: "useless"}},
+		Mitigations: []result.Mitigation{{Name: "cheap", Recommended: true}, {Name: "costly"}, {Name: "useless"}},
 	}
 	c := findChart(t, ForAdvice(a), "p99")
 	checkTitle(t, c, "cheap lowers P99 latency from 450 ms to 400 µs")
-	for i, name := range r.Order[1:] {
+	for i, name := range r.Order[1:3] {
 		if findLabel(t, c, name).bounds.top <= findLabel(t, c, r.Order[i]).bounds.top {
 			t.Errorf("%s is not below %s", name, r.Order[i])
 		}
@@ -294,14 +295,15 @@ func TestTimelineCPU(t *testing.T) {
 func TestAdviceDrawsOnlyItsShortlist(t *testing.T) {
 	const long = "topology-refresh-and-lower-node-timeout"
 	a := &result.Advice{Result: newResult(newStrategy("today", 144e3, 450e3))}
-	for i, name := range []string{long, "second", "third", "rejected", "no-catch"} {
+	for i, name := range []string{long, "second", "rejected", "no-catch"} {
 		s := newStrategy(name, 180e3, 300)
 		s.Series.P99[50] = 20e3
 		a.Result.Strategies = append(a.Result.Strategies, s)
-		a.Mitigations = append(a.Mitigations, result.Mitigation{Name: name, Recommended: i == 0 || i == 4})
+		a.Mitigations = append(a.Mitigations, result.Mitigation{Name: name, Recommended: i == 0 || i == 3})
 	}
+	a.Result.Decision = &result.Decision{RunnerUp: "second"}
 	c := findChart(t, ForAdvice(a), "p99")
-	checkLabelCount(t, c, "meets SLO", 4)
+	checkLabelCount(t, c, "meets SLO", 3)
 	checkLabelCount(t, c, "no-catch", 1)
 	checkLabelCount(t, c, "rejected", 0)
 	checkLabelCount(t, c, "…", 0)

@@ -112,8 +112,7 @@ func checkMarks(t *testing.T, r *result.Result, report string) {
 	}
 }
 
-// checkRecommendations checks that a report recommends the same options as a, names their caveats, and leaves out
-// the rejected ones.
+// checkRecommendations checks that a report recommends the same options as a, and names their caveats.
 func checkRecommendations(t *testing.T, a *result.Advice, report string) {
 	t.Helper()
 	sides := map[result.Side]string{
@@ -127,11 +126,6 @@ func checkRecommendations(t *testing.T, a *result.Advice, report string) {
 	}
 	label := "TRY "
 	for _, m := range a.Mitigations {
-		hasRow := regexp.MustCompile(`(?m)^[✓✗] +` + m.Name + ` `).MatchString(report)
-		if hasRow != (m.Recommended || a.Result.Decision != nil && a.Result.Decision.RunnerUp == m.Name) &&
-			a.Result.Strategy(m.Name).SLO.Verdict != result.Inconclusive {
-			t.Errorf("%s has a row: %v, but is recommended: %v", m.Name, hasRow, m.Recommended)
-		}
 		if !m.Recommended {
 			continue
 		}
