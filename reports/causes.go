@@ -18,6 +18,9 @@ func adviceProblemLines(a *result.Advice, withDetails bool) []doc.Line {
 		lines = append(lines, line("PARTIAL", interruptedSearch))
 	}
 	problem, s := a.Problem(), &a.Result.Strategies[0]
+	if a.InPlaceOf != "" {
+		lines = append(lines, line("STRATEGY", a.InPlaceOf+" has no problem, so this advice is for "+s.Name+"."))
+	}
 	isMissed := a.Symptom != nil && s.SLO.Verdict == result.Fail && !a.Partial
 	switch {
 	case !isMissed:

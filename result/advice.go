@@ -14,6 +14,8 @@ type Advice struct {
 	Schema      string       `json:"schema"`
 	Partial     bool         `json:"partial"`     // interrupted before all mitigations were tried
 	Mitigations []Mitigation `json:"mitigations"` // in the order of Result.Order
+	// InPlaceOf names the baseline if that has no problem, and the original strategy is another.
+	InPlaceOf string `json:"in_place_of,omitzero"`
 	// Symptom is the measurement by which the original strategy misses the SLO the most or, if it holds, the one that
 	// shows its finding. It is nil if there is none.
 	Symptom *Measurement `json:"symptom,omitempty"`

@@ -46,8 +46,8 @@ caveat, which a workload's purpose can often settle.`,
 		ValidArgsFunction: completeScenarios,
 		RunE:              func(cmd *cobra.Command, args []string) error { return m.advise(cmd.Context(), args[0], f) },
 	}
-	f.addStrategy("improve the strategy with this `NAME` (default: the first one with a problem, "+
-		"starting with the baseline)",
+	f.addStrategy("improve the strategy with this `NAME` (default: the baseline or, if that has no problem, "+
+		"the first with another load or fault that has one)",
 		storeIn(&f.strategy))
 	f.addSLO(&f.overrides.SLO)
 	f.addSeeds(&f.overrides.Seeds)

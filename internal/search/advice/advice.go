@@ -198,6 +198,9 @@ func (a *advisor) report() *result.Advice {
 	r.Strategies = []result.Strategy{*a.original.Result}
 	r.Order = []string{a.original.Name}
 	advice := &result.Advice{Schema: result.AdviceSchema, Invalid: a.invalid, Result: &r}
+	if baseline := a.scenario.Strategies[a.scenario.Baseline()].Name; baseline != a.original.Name {
+		advice.InPlaceOf = baseline
+	}
 	advice.Suspects = judge(a.removals)
 	if worstMiss(a.original.Result) != nil || advice.Suspects != nil {
 		advice.Symptom = a.symptom(a.original.Result)

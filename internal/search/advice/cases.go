@@ -9,10 +9,12 @@ import (
 	"hotslot/internal/patch"
 	"hotslot/internal/run/lab"
 	"hotslot/internal/scenario"
+	"hotslot/internal/scenario/diff"
 	"hotslot/result"
 )
 
-// Find searches for mitigations for the first strategy of s that has a problem, starting with the baseline.
+// Find searches for mitigations for the baseline of s. If that has no problem, it takes the first strategy that asks
+// another question, such as a higher load, and has one.
 //
 // If an input of the scenario is unknown, Find searches each of its cases. An option that does not meet the
 // SLO in all of them gets a caveat. The first option for each case is in the result's [result.Evidence].
@@ -48,11 +50,15 @@ func (a *advisor) find() (*result.Advice, error) {
 	return advice, cmp.Or(err, outcome)
 }
 
-// baselineFirst returns the names of the strategies of s, starting with the baseline.
+// baselineFirst returns the name of the baseline of s, followed by those of the strategies that ask another question.
+// The rest are alternatives to the baseline, which nobody has to choose.
 func baselineFirst(s *scenario.Scenario) []string {
-	names := []string{s.Strategies[s.Baseline()].Name}
-	for _, strategy := range s.Strategies {
-		names = union(names, strategy.Name)
+	baseline := &s.Strategies[s.Baseline()]
+	names := []string{baseline.Name}
+	for _, other := range s.Strategies {
+		if diff.Between(baseline, &other).Question != nil {
+			names = append(names, other.Name)
+		}
 	}
 	return names
 }

@@ -289,3 +289,21 @@ func TestSearchStopsOnceNothingCouldWin(t *testing.T) {
 	})
 	checkFacts(t, adviceFacts(f.find(t, writes)), "Has: first io-threads\nHas: fail more-primaries")
 }
+
+// The baseline has no problem. An alternative that has one is simply rejected, but a harder test is worth advice.
+func TestStartingStrategy(t *testing.T) {
+	const strategies = "[strategy.baseline]\n[strategy.fewer]\ncluster.primaries = 1\n"
+	f := formula(func(r run) outcome {
+		return fastIf(r.rate("w") < 400*float64(r.Cluster.Primaries), rule.Load)
+	})
+	for more, want := range map[string]string{"": "baseline", "[strategy.peak]\nworkload.w.rate = '2k/s'": "peak"} {
+		a, err := Find(t.Context(), f.lab(), reading(writes+strategies+more).load(t))
+		if a == nil {
+			t.Fatal(err)
+		}
+		isAnnounced := strings.Contains(render(t, reports.Advice(a, false)), "this advice is for "+want)
+		if got := a.Result.Strategies[0].Name; got != want || isAnnounced != (want == "peak") {
+			t.Errorf("the advice is for %s, want %s; the report says so: %v", got, want, isAnnounced)
+		}
+	}
+}
