@@ -152,10 +152,11 @@ func describeParts(parts []result.Ref) string {
 	return text.List(names)
 }
 
-// DescribeRemoval says how the run for s differs from the original strategy, as in "without workload import".
-func DescribeRemoval(a *result.Advice, s *result.Suspect) string {
-	var changes []string
+// describeRemoval says how the run for s differs from the original strategy, as in "without workload import".
+func describeRemoval(a *result.Advice, s *result.Suspect) string {
+	var changes, actions []string
 	for _, c := range s.Settings {
+		actions = append(actions, c.Action)
 		if c.To == "" {
 			changes = append(changes, "without "+string(c.Path)+" ("+c.About+")")
 		} else {
@@ -170,6 +171,8 @@ func DescribeRemoval(a *result.Advice, s *result.Suspect) string {
 	switch {
 	case s.Option != "":
 		return "without " + text.List(changes) + ", as with " + s.Option
+	case len(s.Settings) > 0 && !slices.Contains(actions, ""):
+		return "if you were to " + text.List(actions)
 	case len(s.Settings) > 0:
 		return text.List(changes)
 	}
@@ -182,7 +185,7 @@ func describeExperiment(a *result.Advice, s *result.Suspect) string {
 	if !a.Symptom.Never {
 		value += " instead of " + FormatMeasurement(*a.Symptom)
 	}
-	msg := fmt.Sprintf("%s, the %s would be %s.", text.Capitalize(DescribeRemoval(a, s)), a.Symptom.Name, value)
+	msg := fmt.Sprintf("%s, the %s would be %s.", text.Capitalize(describeRemoval(a, s)), a.Symptom.Name, value)
 	for _, c := range s.Settings {
 		if c.LackedBy != "" && c.LackedBy == a.Provider {
 			return msg + " " + a.Provider + " does not let you change this."

@@ -127,6 +127,8 @@ type OtherValue struct {
 	About string     `json:"about"`         // what the setting means, as a phrase
 	From  string     `json:"from,omitzero"` // with its unit; empty if the value is a table or depends on the version
 	To    string     `json:"to,omitzero"`   // likewise; empty if the setting is simply left out
+	// Action is the change as an instruction, such as "cache the slot map", or empty if only Path can name it.
+	Action string `json:"action,omitzero"`
 	// LackedBy names the scenario's client library or managed service, if that has no option for the change.
 	LackedBy string `json:"lacked_by,omitzero"`
 }

@@ -1,11 +1,13 @@
 package diff
 
 import (
+	"fmt"
 	"math"
 	"slices"
 	"time"
 
 	"hotslot/internal/patch"
+	"hotslot/internal/text"
 	"hotslot/result"
 	"hotslot/workloads"
 )
@@ -22,6 +24,7 @@ type Adjustable struct {
 	// IsQuirk marks the behavior of particular client libraries. It is a fix only if the scenario's library has an
 	// option for it, or if it undoes a setting of the scenario.
 	IsQuirk bool
+	IsCount bool // there are fewer or more of it, as with retries
 
 	least       any  // a choice that is below all of the values; any other is taken to be above them
 	lowestSafe  any  // a value below this one is a last resort
@@ -75,7 +78,7 @@ func (v sides) prices(chosen patch.Patch) (all []Price) {
 		if is > was {
 			all = append(all, row.Higher)
 		} else if is < was {
-			price := row.Lower
+			price := row.Lower.At(v.after.Value(row.Path))
 			if row.lowestSafe != nil && is < row.Position(row.lowestSafe) {
 				price.Kind = result.LastResort
 			}
@@ -89,6 +92,16 @@ func (v sides) prices(chosen patch.Patch) (all []Price) {
 type Price struct {
 	result.Caveat
 	GivesUp workloads.Guarantee // for all workloads; may be empty
+
+	withDuration string // a format that replaces the text if the new value is a duration; may be empty
+}
+
+// At returns the price of a change to the given value.
+func (p Price) At(value any) Price {
+	if d, ok := value.(time.Duration); ok && p.withDuration != "" {
+		p.Text = fmt.Sprintf(p.withDuration, text.Seconds(d.Seconds()))
+	}
+	return p
 }
 
 func priced(kind result.CaveatKind, clause string) Price {
@@ -99,11 +112,20 @@ func tradeOff(clause string) Price   { return priced(result.SideEffect, clause) 
 func caveat(clause string) Price     { return priced(result.Conditional, clause) }
 func lastResort(clause string) Price { return priced(result.LastResort, clause) }
 
+// timed returns a caveat that states the new duration of its setting, once that is known.
+func timed(clause, withDuration string) Price {
+	return Price{Caveat: caveat(clause).Caveat, withDuration: withDuration}
+}
+
 // losingWrites returns the price of a change that gives up durability.
-func losingWrites(clause string) Price { return Price{tradeOff(clause).Caveat, workloads.Durability} }
+func losingWrites(clause string) Price {
+	return Price{Caveat: tradeOff(clause).Caveat, GivesUp: workloads.Durability}
+}
 
 // readingStale returns the price of a change that gives up fresh reads.
-func readingStale(clause string) Price { return Price{tradeOff(clause).Caveat, workloads.FreshReads} }
+func readingStale(clause string) Price {
+	return Price{Caveat: tradeOff(clause).Caveat, GivesUp: workloads.FreshReads}
+}
 
 const (
 	ms       = time.Millisecond
@@ -113,14 +135,16 @@ const (
 
 // Prices that several settings share.
 var (
-	failsSooner   = caveat("a brief stall now fails commands")
+	failsSooner   = timed("a brief stall now fails commands", "a stall of over %s can now fail commands")
 	waitsLonger   = caveat("hides slow replies and dead nodes for longer")
+	waitsForPool  = tradeOff("commands wait for a connection when a node is slow")
 	givesUpSooner = caveat("commands fail after fewer attempts")
 	moreQueries   = tradeOff("the nodes answer more topology queries")
 	noticesLater  = tradeOff("clients notice a failover or a new replica later")
-	detectsSooner = caveat("a stall longer than the failure timeout causes a false failover")
 	detectsLater  = tradeOff("a real failure takes longer to detect")
 	freesLater    = tradeOff("the memory is released a little later")
+	detectsSooner = timed("a stall longer than the failure timeout causes a false failover",
+		"a stall of over %s causes a false failover")
 )
 
 // Values that several settings share.
@@ -135,9 +159,8 @@ var Adjustables = []Adjustable{
 		Lower: failsSooner, Higher: waitsLonger},
 	{Path: "client.deadline", Values: []any{sec, 10 * sec, time.Minute}, zeroIsNever: true,
 		Lower: failsSooner, Higher: waitsLonger},
-	{Path: "client.connections", Values: []any{2, 5, 10, 50, 250, 1000}, zeroIsNever: true,
-		Lower:  tradeOff("commands wait for a connection when a node is slow"),
-		Higher: caveat("more connections open at once after a failover")},
+	{Path: "client.connections", Values: []any{2, 5, 10, 50, 250, 1000}, zeroIsNever: true, IsCount: true,
+		Lower: waitsForPool, Higher: caveat("more connections open at once after a failover")},
 	{Path: "client.pipelined", IsQuirk: true, Higher: tradeOff("a slow reply delays those behind it")},
 	{Path: "client.read_from", Values: []any{"primary"},
 		Lower:  tradeOff("the primaries serve all reads"),
@@ -155,7 +178,7 @@ var Adjustables = []Adjustable{
 	{Path: "client.refresh_on"},
 	{Path: "client.refresh_on_error", Lower: noticesLater, Higher: moreQueries},
 	{Path: "client.refresh_on_ask", IsQuirk: true, Higher: moreQueries},
-	{Path: "client.refresh_sources", Values: []any{1, 3},
+	{Path: "client.refresh_sources", Values: []any{1, 3}, IsCount: true,
 		Lower: tradeOff("a reload is more likely to get an outdated slot map"), Higher: moreQueries},
 	{Path: "client.refresh_from", Values: []any{"random"}},
 	{Path: "client.refresh_select", Values: []any{"first", "largest"}, IsQuirk: true},
@@ -172,7 +195,7 @@ var Adjustables = []Adjustable{
 
 	{Path: "client.max_redirects", Values: []any{5, 16}, Lower: givesUpSooner},
 	{Path: "client.max_attempts", Values: []any{2, 10, 30}, zeroIsNever: true, Lower: givesUpSooner},
-	{Path: "client.retries", Values: []any{1, 3, 10, 30},
+	{Path: "client.retries", Values: []any{1, 3, 10, 30}, IsCount: true,
 		Lower: givesUpSooner, Higher: tradeOff("requests wait for longer before they fail")},
 	{Path: "client.retry_on"},
 	{Path: "client.retry_delays"},
@@ -186,7 +209,7 @@ var Adjustables = []Adjustable{
 	{Path: "client.wait_timeout", Values: []any{100 * ms, sec}, zeroIsNever: true,
 		Lower: losingWrites("WAIT can return before a replica has the write")},
 
-	{Path: "client.pool.blocking", Lower: failsSooner, Higher: tradeOff("commands wait when a node is slow")},
+	{Path: "client.pool.blocking", Lower: failsSooner, Higher: waitsForPool},
 	{Path: "client.pool.wait_timeout", Values: []any{100 * ms, sec, 10 * sec}, zeroIsNever: true,
 		Lower: failsSooner, Higher: waitsLonger},
 	{Path: "client.pool.connect_timeout", Values: []any{250 * ms, sec, 10 * sec},
@@ -252,7 +275,9 @@ var Adjustables = []Adjustable{
 	{Path: "node.save", Lower: losingWrites("backups must come from a replica; without an append-only file, " +
 		"a primary that restarts before a failover loses its data and empties its replicas")},
 	{Path: "node.appendonly", Values: onlyOff, Lower: Price{
-		lastResort("a restart loses all writes since the last snapshot").Caveat, workloads.Durability}},
+		Caveat:  lastResort("a restart loses all writes since the last snapshot").Caveat,
+		GivesUp: workloads.Durability,
+	}},
 	{Path: "node.appendfsync", Values: []any{"everysec", "always"}, least: "no",
 		Lower:  losingWrites("a host crash loses the writes since the last sync, which is one second with everysec"),
 		Higher: tradeOff("writes can wait for the disk")},

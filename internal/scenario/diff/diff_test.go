@@ -140,3 +140,11 @@ func TestQuestionOfOtherBaselines(t *testing.T) {
 		}
 	}
 }
+
+func TestCaveatStatesTheTimeout(t *testing.T) {
+	for _, setting := range []string{"cluster.node_timeout", "client.timeout"} {
+		if got := differenceOf(t, setting+` = "2s"`).Caveats; len(got) != 1 || !strings.Contains(got[0].Text, "2 s") {
+			t.Errorf("%s: got %v", setting, got)
+		}
+	}
+}

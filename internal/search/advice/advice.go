@@ -222,7 +222,9 @@ func (a *advisor) report() *result.Advice {
 		m.Recommended = slices.Contains(leaders, c)
 		m.RestsOnGuess = a.guessesOf(c) != nil
 		advice.Mitigations = append(advice.Mitigations, m)
-		c.Result.Description = strings.Join(m.Changes, "; ")
+		if !c.isOwn() { // A strategy of the file keeps its description, or has none.
+			c.Result.Description = strings.Join(m.Changes, "; ")
+		}
 		r.Strategies = append(r.Strategies, *c.Result)
 		r.Order = append(r.Order, c.Name)
 	}

@@ -389,6 +389,9 @@ func (a *advisor) testSettings(matches func(test) bool) (*removal, error) {
 		if to := v.values[0]; to != a.screen.defaults.Get(v.path) || !isOff(to) {
 			change.To = v.display(to)
 		}
+		if action, isInWords := v.action(v.values[0]); isInWords {
+			change.Action = action
+		}
 		suspect.Settings = append(suspect.Settings, change)
 	}
 	if i := optionOf(t); i >= 0 {

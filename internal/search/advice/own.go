@@ -39,10 +39,20 @@ func (a *advisor) ownStrategies() (all []*Candidate) {
 			continue
 		}
 		p := a.original.adopt(s.Name, changes, t.Settings())
-		p.Description = cmp.Or(s.Description, "set "+strings.Join(changes.Strings(), ", "))
+		p.Description = cmp.Or(s.Description, describeChanges(changes))
 		all = append(all, &Candidate{Name: s.Name, Proposals: []Proposal{p}, trial: t})
 	}
 	return all
+}
+
+// describeChanges returns the instructions for making the given changes.
+func describeChanges(changes patch.Patch) string {
+	var all []string
+	for _, c := range changes {
+		action, _ := variation{path: c.Path}.action(c.Value)
+		all = append(all, action)
+	}
+	return strings.Join(all, "; ")
 }
 
 // isOwn reports whether the scenario has c as a strategy.

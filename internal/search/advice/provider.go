@@ -72,7 +72,8 @@ func (a *advisor) disallowed(suspects []result.Suspect) (all []string) {
 	}
 	for _, t := range cmp.Or(a.screen, new(screen)).tests {
 		if v := t.changes[0]; t.isHit && v.row != nil && !a.original.Settings.Allows(v.change()) {
-			add(v.action(v.values[0]), v.change())
+			action, _ := v.action(v.values[0])
+			add(action, v.change())
 		}
 	}
 	return all

@@ -307,3 +307,24 @@ func TestStartingStrategy(t *testing.T) {
 		}
 	}
 }
+
+// A strategy of the file gets an instruction, but no description that the file does not give it.
+func TestOwnStrategyWithoutADescription(t *testing.T) {
+	f := formula(func(r run) outcome { return fastIf(r.Client.Timeout > 0, "") })
+	a := f.find(t, writes+"[strategy.baseline]\n[strategy.mine]\nclient.timeout = '3s'")
+	checkFacts(t, adviceFacts(a), "Has: mine does: set the command timeout to 3s")
+	if got := a.Result.Strategy("mine").Description; got != "" {
+		t.Errorf("got the description %q", got)
+	}
+}
+
+func TestEffectOfAClientSettingIsAnAction(t *testing.T) {
+	f := formula(func(r run) outcome { return fastIf(!r.Client.Stateless, "") })
+	a, err := Find(t.Context(), f.lab(), reading(writes+"client.stateless = true").load(t))
+	if err != nil {
+		t.Fatal(err)
+	}
+	if report := render(t, reports.Advice(a, false)); !strings.Contains(report, "If you were to cache the slot map") {
+		t.Errorf("the effect is not in words:\n%s", report)
+	}
+}

@@ -164,7 +164,7 @@ func (v variation) price() diff.Price {
 	case v.isHigher:
 		return v.row.Higher
 	}
-	return v.row.Lower
+	return v.row.Lower.At(v.values[0])
 }
 
 func (v variation) isLastResort() bool { return v.price().Kind == result.LastResort }
@@ -180,7 +180,7 @@ func (v variation) name() string {
 	case bool:
 		words = [2]string{"no ", ""}
 	case int:
-		if slices.Contains([]patch.Path{"client.connections", "client.retries", "client.refresh_sources"}, v.path) {
+		if v.row != nil && v.row.IsCount {
 			words = [2]string{"fewer ", "more "}
 		}
 	case time.Duration:
@@ -202,13 +202,13 @@ func (v variation) name() string {
 	return result.StrategyName(words[0] + setting)
 }
 
-// instruction returns [variation.action]. For a server setting without a listed action, it appends the setting's
-// description in parentheses.
+// instruction returns [variation.action]. If that quotes the setting, it appends its description in parentheses.
 func (v variation) instruction(to any) string {
-	if v.path.Keys()[0] == "client" || v.ownAction(to).text != "" {
-		return v.action(to)
+	action, isInWords := v.action(to)
+	if !isInWords {
+		action += " (" + meaning(v.path) + ")"
 	}
-	return v.action(to) + " (" + meaning(v.path) + ")"
+	return action
 }
 
 // ownAction returns the listed action that gives the setting a value, or the zero action.
@@ -216,27 +216,29 @@ func (v variation) ownAction(to any) action {
 	return actions[fmt.Sprint(strings.TrimPrefix(string(v.path), "client."), "=", to)]
 }
 
-// action returns an imperative phrase for changing the setting to the given value.
-func (v variation) action(to any) string {
+// action returns an imperative phrase for changing the setting to the given value. Unless it is in words, it quotes
+// the setting's directive or path.
+func (v variation) action(to any) (_ string, isInWords bool) {
 	subject, directive := string(v.path), scenario.Tag(v.path, "directive")
-	if term := clientTerms[strings.TrimPrefix(subject, "client.")]; term != "" {
+	term, hasTerm := clientTerms[strings.TrimPrefix(subject, "client.")]
+	if hasTerm {
 		subject = "the " + term
 	} else if len(strings.Fields(directive)) == 1 { // Those of Sentinel have arguments.
 		subject = directive
 	}
 	switch own, whenOn := v.ownAction(to).text, v.ownAction(true).text; {
 	case own != "":
-		return own
+		return own, true
 	case whenOn != "":
-		return "do not " + whenOn
+		return "do not " + whenOn, true
 	case to == true:
-		return "turn on " + subject
+		return "turn on " + subject, hasTerm
 	case to == false:
-		return "turn off " + subject
+		return "turn off " + subject, hasTerm
 	case to == patch.Default:
-		return "go back to the default for " + subject
+		return "go back to the default for " + subject, hasTerm
 	}
-	return fmt.Sprintf("set %s to %s", subject, v.display(to))
+	return fmt.Sprintf("set %s to %s", subject, v.display(to)), hasTerm
 }
 
 // display formats the value of a setting for a sentence.

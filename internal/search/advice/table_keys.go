@@ -348,7 +348,9 @@ func (p *problem) canSpread() bool {
 
 // spreadOver is like splitInto, but puts the parts on different primaries if it can.
 func (p *problem) spreadOver(w *scenario.Workload, parts int) edit {
-	return set("spread", true).onlyIf(p.canSpread()).plus(splitInto(w, parts))
+	return set("spread", true).
+		tradeOffIf(p.isSized, "the names must hash to different primaries, and simulate slot --tags finds such names").
+		onlyIf(p.canSpread()).plus(splitInto(w, parts))
 }
 
 // describeParts describes the result of spreadOver. The noun says what each part is.
@@ -359,9 +361,9 @@ func (p *problem) describeParts(parts int, noun string) string {
 	case !p.isSized:
 		return fmt.Sprintf("%d %ss spread evenly over the primaries", parts, noun)
 	case parts == p.Cluster.Primaries:
-		return "one " + noun + " per primary (simulate slot --tags finds such names)"
+		return "one " + noun + " per primary"
 	}
-	return fmt.Sprintf("%d %ss on different primaries (simulate slot --tags finds such names)", parts, noun)
+	return fmt.Sprintf("%d %ss on different primaries", parts, noun)
 }
 
 // splitInto returns the settings that divide each key of w, and its data, into the given total number of parts.
