@@ -50,10 +50,10 @@ func (s *State) checkObjectivelyDown() {
 			}
 		})
 	}
-	down := votes > 0 && votes >= s.env.quorum()
+	down := votes > 0 && votes >= s.env.EffectiveQuorum()
 	switch {
 	case down && !s.odown:
-		s.logEvent(wire.EventODown, s.primary, int64(votes), int64(s.env.quorum()))
+		s.logEvent(wire.EventODown, s.primary, int64(votes), int64(s.env.EffectiveQuorum()))
 	case !down && s.odown:
 		s.logEvent(wire.EventODownCleared, s.primary, 0, 0)
 	}
@@ -167,7 +167,7 @@ func (s *State) electedLeader(epoch uint64) slots.Owner {
 	winner = mostVotes(votes)
 	// The quorum may be configured below a majority, which is enough to declare the primary down. A leader
 	// also needs a majority of all Sentinels, so that an epoch never has two.
-	if winner == slots.None || votes[winner] < s.env.majority() || votes[winner] < s.env.quorum() {
+	if winner == slots.None || votes[winner] < s.env.majority() || votes[winner] < s.env.EffectiveQuorum() {
 		return slots.None
 	}
 	return winner

@@ -61,16 +61,16 @@ type Env struct {
 	Messages
 }
 
-// quorum returns the number of Sentinels that must agree that the primary is down.
-func (e *Env) quorum() int {
-	if e.Quorum == 0 {
-		return e.majority()
+// EffectiveQuorum returns the number of Sentinels that must agree that the primary is down.
+func (c *Config) EffectiveQuorum() int {
+	if c.Quorum == 0 {
+		return c.majority()
 	}
-	return e.Quorum
+	return c.Quorum
 }
 
 // majority returns the number of Sentinels that make up a majority.
-func (e *Env) majority() int { return e.Sentinels/2 + 1 }
+func (c *Config) majority() int { return c.Sentinels/2 + 1 }
 
 // isServer reports whether node is a Redis server rather than a Sentinel.
 func (e *Env) isServer(node slots.Owner) bool { return int(node) < e.Servers }

@@ -470,7 +470,7 @@ func detectNoQuorum(p *pass) {
 		o.down(), either(sentinels > 0, "Sentinels", "primaries")).
 		add(sentinels == 0 && 2*up <= primaries, ": only %s of %s", up, primaries).
 		setting(sentinels > 0, "cluster.quorum", "a failover needs the quorum of %s and a majority of the %s Sentinels",
-			p.cl.Config.Sentinel.Quorum, sentinels)
+			p.cl.Config.Sentinel.EffectiveQuorum(), sentinels)
 	if sentinels == 0 {
 		o.describeMajority(f)
 	}
