@@ -12,6 +12,8 @@ func MetricMean(m *result.MetricChange, mean result.Mean) string {
 		return Money(m.Currency, mean.Mean)
 	case m.Unit == "":
 		return Exact(mean)
+	case m.IsResource: // Unlike those of an availability, its further nines say nothing.
+		mean.Mean = Round(mean.Mean, 3)
 	}
 	return MetricUnit(m.Metric, m.Unit).Mean(mean)
 }

@@ -270,6 +270,8 @@ func Change(change float64) string {
 	switch {
 	case !Finite(change):
 		return "new"
+	case change >= 1000: // The old value was next to nothing.
+		return "over 1000x"
 	case change >= 1:
 		return Ratio(1+change) + "x"
 	case change < 0:
