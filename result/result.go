@@ -234,6 +234,7 @@ type Strategy struct {
 	SLO       SLO        `json:"slo" seeds:"first"`
 	Traffic   []Traffic  `json:"traffic,omitempty" seeds:"first"` // of the workloads of kind "application"
 	Data      Data       `json:"data,omitzero" seeds:"first"`
+	Question  Question   `json:"question,omitzero" seeds:"first"`
 	TradeOffs []TradeOff `json:"trade_offs" seeds:"first"`
 	Indicator Number     `json:"indicator" seeds:"first"` // see [Indicator]
 	// OtherQuestion lists how the load, the faults or the measured period differ from the baseline's. A strategy

@@ -273,3 +273,26 @@ func (s *Settings) MeanShareOfPeak(w *Workload) float64 {
 	}
 	return s.meanRate(w) / s.PeakRate(w)
 }
+
+// Question summarizes what s is asked to withstand.
+func (s *Settings) Question() result.Question {
+	q := result.Question{Loads: map[string]float64{}, Duration: s.Duration.Seconds(), Warmup: s.Warmup.Seconds()}
+	for _, t := range s.Traffic() {
+		q.Loads[t.Workload] = t.RequestRate
+	}
+	for i := range s.Workloads {
+		switch w := &s.Workloads[i]; {
+		case s.ApplicationOf(w.Name) != nil:
+		case w.IsClosedLoop() || w.Kind.Info().Periodic:
+			q.Loads[w.Name] = s.LoadFactor()
+		default:
+			q.Loads[w.Name] = s.PeakRate(w) + w.ReadRate
+		}
+	}
+	for _, e := range s.Events {
+		if !e.When.Never() {
+			q.Events = append(q.Events, e.Name)
+		}
+	}
+	return q
+}
