@@ -4,7 +4,8 @@
 // The question is what a system is asked to withstand: the rates, their steps and the popularity of keys, unplanned
 // faults, when and where a planned operation takes place, and the measured period. Everything else is the system,
 // including the network, a new workload, how a planned operation is carried out, and when capacity follows the load.
-// Only a change to the system can be a fix.
+// Only a change to the system can be a fix. [Ask] gives one version of a file the question of another, so that their
+// systems can be compared.
 package diff
 
 import (
@@ -110,11 +111,15 @@ func (v sides) rateFactor(was, is *scenario.Workload) float64 {
 // hasSamePattern reports whether two workloads spread their load in the same way over time and over their keys.
 // The weights of tags count only if both have tags.
 func hasSamePattern(a, b *scenario.Workload) bool {
-	pattern := func(w *scenario.Workload) []any {
-		return []any{w.Steps, w.Ramp, w.OnOff, w.Popularity, w.WritePopularity, w.Weights}
-	}
+	keys := func(w *scenario.Workload) []any { return []any{w.Popularity, w.WritePopularity, w.Weights} }
 	haveTags := a.Tags != workloads.Tags{} && b.Tags != workloads.Tags{}
-	return reflect.DeepEqual(pattern(a), pattern(b)) && (!haveTags || slices.Equal(a.TagWeights, b.TagWeights))
+	return hasSameSchedule(a, b) && reflect.DeepEqual(keys(a), keys(b)) &&
+		(!haveTags || slices.Equal(a.TagWeights, b.TagWeights))
+}
+
+// hasSameSchedule reports whether the rates of two workloads change in the same way over time.
+func hasSameSchedule(a, b *scenario.Workload) bool {
+	return reflect.DeepEqual([]any{a.Steps, a.Ramp, a.OnOff}, []any{b.Steps, b.Ramp, b.OnOff})
 }
 
 // workload returns the workload of s with the given name, or nil.
@@ -157,8 +162,7 @@ func mustHappen(e *fault.Event) bool {
 
 // isPlanned reports whether an operator or the application chooses how e is carried out.
 func isPlanned(e *fault.Event) bool {
-	isCommand := e.Do == fault.DoSlowCommand || e.Do == fault.DoFlushAll
-	return e.Planned || isCommand || e.Do.Has(fault.Operation) || e.Do.Has(fault.ShutsDown)
+	return e.Planned || isCommand(e) || e.Do.Has(fault.Operation) || e.Do.Has(fault.ShutsDown)
 }
 
 // asksTheSame reports whether an event that happens asks the same of the system as it did before. It was nil if it did
