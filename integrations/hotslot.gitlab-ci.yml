@@ -70,7 +70,7 @@ hotslot:
     when: always
     paths: [hotslot-reports]
     reports:
-      junit: hotslot-reports/*/junit.xml
+      junit: hotslot-reports/junit.xml
 
 # This job has the token, so it has no checkout, and inherits no script or cache.
 hotslot-comment:

@@ -25,7 +25,7 @@ func linesToCommit(c *result.Changes) (blocks []doc.Block) {
 	}
 	todo, file := "add", c.After.File
 	missesLimit := slices.ContainsFunc(c.Strategies, func(s result.StrategyChanges) bool {
-		return len(s.NewlyFailing) > 0
+		return len(s.MissesWith(result.StatusFailed)) > 0
 	})
 	if missesLimit {
 		todo = "meet or change the limit that is missed, and add"
@@ -101,7 +101,7 @@ func describeApproval(a result.Approval) string {
 // approvalNotes says which accept lines have an effect, and which have none.
 func approvalNotes(c *result.Changes) []doc.Line {
 	var lines []doc.Line
-	if c.Status() != result.StatusPassed { // Otherwise the first line lists them all.
+	if c.Status() <= result.StatusWarned { // Otherwise the first line lists them all.
 		hasOwnNote := func(a result.Approval) bool { return a.IsListed }
 		lines = acceptedNote(slices.DeleteFunc(slices.Clone(c.Approvals), hasOwnNote))
 	}

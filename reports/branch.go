@@ -12,15 +12,26 @@ import (
 	"hotslot/result"
 )
 
-// Branch returns the comment on a pull request: a report on each scenario, in the order of b. The first line
-// is therefore the verdict on all of them. There must be at least one.
+// Branch returns the comment on a pull request: a report on each changed scenario in the order of b, and one line
+// for the others. The first line is therefore the verdict on all of them. There must be at least one.
 func Branch(b *result.Branch) *doc.Document {
 	d := branchScenario(b, &b.Scenarios[0])
 	if b.Base != "" {
 		d.Subtitle = strings.TrimPrefix(fmt.Sprintf("%s · base %.10s", d.Subtitle, b.Base), " · ")
 	}
-	for i := range b.Scenarios[1:] {
-		d.Add(doc.Block{Nested: branchScenario(b, &b.Scenarios[1+i])})
+	var unchanged []string
+	for i := range b.Scenarios {
+		switch s := &b.Scenarios[i]; {
+		case s.Unchanged && s.Outcome != result.Pass:
+			unchanged = append(unchanged, s.File+" ("+strings.ToLower(stillLead(s.Outcome))+")")
+		case s.Unchanged:
+			unchanged = append(unchanged, s.File)
+		case i > 0:
+			d.Add(doc.Block{Nested: branchScenario(b, s)})
+		}
+	}
+	if unchanged != nil {
+		d.Add(doc.Block{Paragraph: doc.Line{Text: "Not changed: " + text.List(unchanged) + "."}})
 	}
 	return d
 }
@@ -50,14 +61,16 @@ func branchScenario(b *result.Branch, s *result.BranchScenario) *doc.Document {
 	switch {
 	case s.Changes != nil:
 		d = Changes(s.Changes)
-		if s.RunStatus() < s.Changes.Status() { // For example, a strategy that the base lacks misses the SLO.
-			d.Title = runStatus(r)
-		}
+	case s.Unchanged && s.Outcome == result.Pass:
+		return &doc.Document{Title: "Passed: no regression, because nothing that is simulated has changed"}
+	case s.Unchanged:
+		return &doc.Document{Title: stillLead(s.Outcome) + ": in " + s.File + ", " + FailureReason(r) +
+			", as in the base"}
 	case r != nil:
 		d.Title, d.Blocks = runStatus(r), summary(r, false)
 		d.Subtitle = strings.TrimPrefix(r.Scenario.Title+" · "+s.File, " · ")
 	}
-	if s.Changes == nil && s.RunStatus() == result.StatusPassed && lacksBase(b) {
+	if s.Changes == nil && s.ResultStatus() == result.StatusPassed && lacksBase(b) {
 		d.Title = "Not compared, but the scenario's own limits are met"
 	}
 	if s.RenamedFrom != "" {
@@ -80,7 +93,7 @@ func branchScenario(b *result.Branch, s *result.BranchScenario) *doc.Document {
 		d.Title = "Passed with 1 warning: " + obstacle
 	}
 	if s.Changes != nil && slices.ContainsFunc(s.Changes.Strategies, func(c result.StrategyChanges) bool {
-		return c.After != nil && c.After.NoOperations()
+		return c.IsCompared && c.After != nil && c.After.NoOperations()
 	}) {
 		problems.Add("NOTE", "a strategy has no operations, so its throughput and latency are not compared.")
 	}
@@ -109,19 +122,14 @@ func lacksBase(b *result.Branch) bool {
 	})
 }
 
-// GitHubBranch writes the GitHub Actions annotations for the runs and the comparisons in b.
-func GitHubBranch(w io.Writer, b *result.Branch) error {
+// GitHubBranch writes the GitHub Actions annotations for the scenarios in b that block the change.
+func GitHubBranch(w io.Writer, b *result.Branch) (err error) {
 	for _, s := range b.Scenarios {
-		if s.Result != nil {
-			if err := GitHub(w, s.File, s.Result); err != nil {
-				return err
-			}
-		}
 		if s.Changes != nil {
-			if err := GitHubChanges(w, s.File, s.Changes); err != nil {
-				return err
-			}
+			err = cmp.Or(err, GitHubChanges(w, s.File, s.Changes))
+		} else if s.Result != nil && s.ResultStatus().Blocks() {
+			err = cmp.Or(err, GitHub(w, s.File, s.Result))
 		}
 	}
-	return nil
+	return err
 }

@@ -31,9 +31,16 @@ func Changes(c *result.Changes) *doc.Document {
 	c = result.Rounded(c)
 	status, reason := changesStatus(c)
 	others := slices.DeleteFunc(changeNotes(c), func(l doc.Line) bool { return strings.EqualFold(l.Text, reason) })
+	blocks := []doc.Block{{Lines: others}, {Table: settingsTable(c.Settings)}}
+	system, effects := doc.Block{Table: metricsTable(c)}, doc.Block{Table: effectsTable(c)}
+	if len(effects.Table.Rows) > 0 {
+		effects.Paragraph.Text = "What the new load, faults or duration change by themselves. Only the SLO judges this:"
+	}
+	if len(system.Table.Rows) > 0 && slices.ContainsFunc(c.Strategies, hasSharedQuestion) {
+		system.Paragraph.Text = "Both versions under the new conditions:"
+	}
 	return &doc.Document{Title: status, Subtitle: changesSubtitle(c),
-		Blocks: append([]doc.Block{{Lines: others}, {Table: settingsTable(c.Settings)}, {Table: metricsTable(c)}},
-			linesToCommit(c)...)}
+		Blocks: slices.Concat(blocks, []doc.Block{system, effects}, linesToCommit(c))}
 }
 
 // changesSubtitle says what was compared and with what tolerance.
@@ -61,25 +68,28 @@ func changeNotes(c *result.Changes) []doc.Line {
 	})
 	lines := slices.Concat(
 		notes(c, "FAILED", recoveryNotes(c, isRecoveryFailure)),
-		notes(c, "FAILED", func(s *result.StrategyChanges) []string { return describeThresholds(s.NewlyFailing) }),
+		notes(c, "FAILED", misses(result.StatusFailed, anyTopic)),
 		notes(c, "FAILED", trafficNotes(result.ChangeFails)),
 		notes(c, "ACCEPTED", trafficNotes(result.ChangeAccepted)),
 		notes(c, "ACCEPTED", recoveryNotes(c, func(r result.RecoveryChange) bool { return r.Accepted })),
 		notes(c, "TRAFFIC", trafficNotes(result.ChangeNoted)),
 		found, causes,
-		notes(c, "STILL FAILING", func(s *result.StrategyChanges) []string {
-			return describeThresholds(s.StillFailing)
-		}),
-		notes(c, "INCONCLUSIVE", func(s *result.StrategyChanges) []string {
-			return describeThresholds(s.Inconclusive)
-		}),
-		notes(c, "INCONCLUSIVE", recoveryNotes(c, result.RecoveryChange.IsUnclear)),
+		notes(c, "INCONCLUSIVE", misses(result.StatusInconclusive, anyTopic)),
+		notes(c, "AS BEFORE", misses(result.StatusStillFailing, anyTopic)),
+		notes(c, "UNCONFIRMED", recoveryNotes(c, result.RecoveryChange.IsUnclear)),
 		changeWarnings(c),
 		notes(c, "LOAD", describeLoadChange),
+		notes(c, "NOTE", describeOwnQuestions),
 		notes(c, "FAILOVER", describeMissingRecovery),
 		notes(c, "FAILOVER", describeOtherRecoveries))
-	if len(c.Added) > 0 {
-		lines = append(lines, line("ADDED", text.List(c.Added)+": only in the second result, so not compared."))
+	var others []string
+	for _, s := range c.Strategies {
+		if !s.IsCompared {
+			others = append(others, s.Name)
+		}
+	}
+	if others != nil {
+		lines = append(lines, line("NOTE", "new strategies and what-ifs are not compared: "+text.List(others)+"."))
 	}
 	return append(lines, approvalNotes(c)...)
 }
@@ -123,6 +133,14 @@ func describeLoadChange(s *result.StrategyChanges) []string {
 	return []string{fmt.Sprintf("the offered load changed from %s to %s", text.Rate.Short(was), text.Rate.Short(is))}
 }
 
+func describeOwnQuestions(s *result.StrategyChanges) []string {
+	if s.Question != result.OwnQuestions {
+		return nil
+	}
+	return []string{"the earlier version cannot be run with the new load, faults or duration, so their effects " +
+		"count as part of the change"}
+}
+
 // settingsTable lists the first changed settings, and counts the rest.
 func settingsTable(changes []result.SettingChange) text.Table {
 	const maxRows, maxWidth = 12, 60
@@ -143,23 +161,39 @@ func settingsTable(changes []result.SettingChange) text.Table {
 	return t
 }
 
-// metricsTable lists the metrics that changed by more than noise.
+// metricsTable lists the metrics that the change to the system has moved by more than noise.
 func metricsTable(c *result.Changes) text.Table {
 	t := text.Table{Headers: []string{"STRATEGY", "METRIC", "BEFORE", "AFTER", "CHANGE", "VERDICT"}}
 	for _, s := range c.Strategies {
-		if len(c.Strategies) == 1 {
-			s.Name = "" // drops the column
-		}
 		for _, m := range s.Metrics {
-			change := text.MetricChange(&m)
-			if m.IsResource && m.Verdict != result.IsUnknown { // Its tolerance is in percentage points.
-				change = fmt.Sprintf("%+.1f points", 100*(m.After.Mean-m.Before.Mean))
-			}
 			if !m.IsNoise() {
-				t.Add(s.Name, m.Label, text.MetricMean(&m, m.Before), text.MetricMean(&m, m.After),
-					change, text.MetricVerdict(&m))
+				t.Add(append(metricRow(c, s.Name, &m), text.MetricVerdict(&m))...)
 			}
 		}
 	}
 	return t
+}
+
+// effectsTable lists the metrics that the change to the question has clearly moved.
+func effectsTable(c *result.Changes) text.Table {
+	t := text.Table{Headers: []string{"STRATEGY", "METRIC", "BEFORE", "AFTER", "CHANGE"}}
+	for _, s := range c.Strategies {
+		for _, m := range s.Effects {
+			if !m.IsNoise() && m.Verdict != result.IsUnclear && m.Verdict != result.IsUnknown {
+				t.Add(metricRow(c, s.Name, &m)...)
+			}
+		}
+	}
+	return t
+}
+
+func metricRow(c *result.Changes, strategy string, m *result.MetricChange) []string {
+	if len(c.Strategies) == 1 {
+		strategy = "" // drops the column
+	}
+	change := text.MetricChange(m)
+	if m.IsResource && m.Verdict != result.IsUnknown { // Its tolerance is in percentage points.
+		change = fmt.Sprintf("%+.1f points", 100*(m.After.Mean-m.Before.Mean))
+	}
+	return []string{strategy, m.Label, text.MetricMean(m, m.Before), text.MetricMean(m, m.After), change}
 }

@@ -35,6 +35,7 @@ func wantTitle(t *testing.T, c *result.Changes, prefix string) {
 
 // comparison returns a comparison of app.toml with a single strategy.
 func comparison(s result.StrategyChanges) *result.Changes {
+	s.IsCompared = true
 	return &result.Changes{After: result.Scenario{File: "app.toml"}, Strategies: []result.StrategyChanges{s}}
 }
 
@@ -57,8 +58,9 @@ func TestChangesWithoutRegression(t *testing.T) {
 	wantTitle(t, c, "Passed: no regression")
 	wantText(t, Changes(c), "no failover tests added", "!METRIC", "!offered load")
 
-	c.Added, c.Strategies[0].Offered = []string{"split"}, [2]float64{3000, 2000}
-	wantText(t, Changes(c), "split: only in the second result", "the offered load changed")
+	c.Strategies[0].Offered = [2]float64{3000, 2000}
+	c.Strategies = append(c.Strategies, result.StrategyChanges{Name: "split"})
+	wantText(t, Changes(c), "are not compared: split", "the offered load changed")
 
 	recovered := result.Recovery{Recovered: true, Seconds: 2}
 	for _, loss := range []result.Loss{result.PrimaryLoss, result.ZoneLoss} {
@@ -81,6 +83,13 @@ func TestChangesTables(t *testing.T) {
 		"+40% worse, allowed up to 7500", "follows offered load", "!baseline")
 	c.Strategies = append(c.Strategies, result.StrategyChanges{Name: "other"})
 	wantText(t, Changes(c), "baseline stored keys 2000")
+}
+
+func TestExtremeChanges(t *testing.T) {
+	full := regression(metric.MemoryUtilizationMax, "%", 0.5, 0.99999982)
+	full.IsResource = true
+	c := comparison(result.StrategyChanges{Metrics: []result.MetricChange{full, regression(metric.P99, "us", 5, 7e5)}})
+	wantText(t, Changes(c), "50.0% 100%", "over 1000x")
 }
 
 // The first line names the most important failure.
@@ -116,7 +125,7 @@ func TestOrderOfFailures(t *testing.T) {
 		case result.MetricChange:
 			s.Metrics = append(s.Metrics, failure)
 		case result.Threshold:
-			s.NewlyFailing = append(s.NewlyFailing, failure)
+			s.Misses = append(s.Misses, result.Miss{Verdict: result.Fail, Threshold: &failure, IsNew: true})
 		case result.RecoveryChange:
 			s.Recoveries = append(s.Recoveries, failure)
 		case result.Diagnostic:
@@ -134,7 +143,7 @@ func TestSuspectedRegression(t *testing.T) {
 	m := regression(metric.P99, "us", 200, 2000)
 	m.Verdict, m.Suspected, m.WithinTolerance = result.IsUnclear, true, true
 	c := comparison(result.StrategyChanges{Metrics: []result.MetricChange{m}})
-	wantTitle(t, c, "Inconclusive: P99 latency went from")
+	wantTitle(t, c, "Passed, but P99 latency went from")
 }
 
 func TestWarningSentences(t *testing.T) {
@@ -142,12 +151,12 @@ func TestWarningSentences(t *testing.T) {
 	added := regression(metric.ConsumersUtilization, "%", 0, 0.5)
 	added.Quantity, added.Label, added.WithinTolerance = "q", "consumer utilization (mail)", true
 	for want, w := range map[string]result.ChangeWarning{
-		"a primary no longer has a replica":     {Kind: result.ReplicasDropped, Before: 1},
-		"replicas per primary drop from 2 to 1": {Kind: result.ReplicasDropped, Before: 2, After: 1},
-		"availability zones drop from 3 to 2":   {Kind: result.ZonesDropped, Before: 3, After: 2},
-		"replicas no longer fail over":          {Kind: result.FailoverOff},
-		"sharded: only in the first result":     {Kind: result.StrategyRemoved, Subject: "sharded"},
-		"the threshold p99 < 2ms was removed":   {Kind: loosened, Subject: "p99 < 2ms"},
+		"a primary no longer has a replica":        {Kind: result.ReplicasDropped, Before: 1},
+		"replicas per primary drop from 2 to 1":    {Kind: result.ReplicasDropped, Before: 2, After: 1},
+		"availability zones drop from 3 to 2":      {Kind: result.ZonesDropped, Before: 3, After: 2},
+		"replicas no longer fail over":             {Kind: result.FailoverOff},
+		"the strategy sharded is no longer tested": {Kind: result.StrategyRemoved, Subject: "sharded"},
+		"the threshold p99 < 2ms was removed":      {Kind: loosened, Subject: "p99 < 2ms"},
 
 		"the threshold p99 < 2ms was loosened to p99 < 2s": {
 			Kind: loosened, Subject: "p99 < 2ms", Replacement: "p99 < 2s"},

@@ -32,20 +32,26 @@ func GitHub(w io.Writer, path string, r *result.Result) error {
 	return err
 }
 
-// GitHubChanges writes a GitHub Actions annotation on each changed line if a comparison fails. The path
-// is that of the second scenario file within the repository.
+// GitHubChanges writes GitHub Actions annotations if a comparison blocks the change: one on each changed line or, if
+// no setting has changed, on the SLO. The path is that of the second scenario file within the repository.
 func GitHubChanges(w io.Writer, path string, c *result.Changes) error {
 	const maxAnnotations = 10 // GitHub shows no more for one step
-	if c.Verdict != result.Fail {
+	if !c.Status().Blocks() {
 		return nil
 	}
 	c = result.Rounded(c)
 	msg, _ := changesStatus(c)
-	changed := slices.DeleteFunc(slices.Clone(c.Settings), func(s result.SettingChange) bool { return s.Line == 0 })
 	var b strings.Builder
-	for _, s := range changed[:min(maxAnnotations, len(changed))] {
+	annotate := func(line int, title string) {
 		fmt.Fprintf(&b, "::error file=%s,line=%d,title=%s::%s\n",
-			githubProperty(path), s.Line, githubProperty(s.Path+" changed"), githubText(msg))
+			githubProperty(path), line, githubProperty(title), githubText(msg))
+	}
+	changed := slices.DeleteFunc(slices.Clone(c.Settings), func(s result.SettingChange) bool { return s.Line == 0 })
+	for _, s := range changed[:min(maxAnnotations, len(changed))] {
+		annotate(s.Line, s.Path+" changed")
+	}
+	if len(changed) == 0 {
+		annotate(max(1, c.After.SLOLine), "hotslot")
 	}
 	_, err := io.WriteString(w, b.String())
 	return err

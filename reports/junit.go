@@ -1,6 +1,7 @@
 package reports
 
 import (
+	"cmp"
 	"encoding/xml"
 	"fmt"
 	"io"
@@ -14,9 +15,34 @@ import (
 // for each strategy and assertion. Inconclusive ones are reported as skipped, and an
 // interrupted run as an error. Timings are omitted so that the output is reproducible.
 func JUnit(w io.Writer, results ...*result.Result) error {
-	all := junitSuites{Name: "hotslot"}
+	var suites []junitSuite
 	for _, r := range results {
-		s := newSuite(result.Rounded(r))
+		suites = append(suites, newSuite(result.Rounded(r)))
+	}
+	return writeSuites(w, suites...)
+}
+
+// JUnitBranch writes the check of a branch as JUnit XML, with a test case for each scenario. A case fails if it blocks
+// the change, and its message is the first line of its report.
+func JUnitBranch(w io.Writer, b *result.Branch) error {
+	suite := junitSuite{Name: "hotslot", Tests: len(b.Scenarios)}
+	for i := range b.Scenarios {
+		s := &b.Scenarios[i]
+		c := junitCase{Class: suite.Name, Name: text.Clean(cmp.Or(s.File, "check"))}
+		if verdict := text.Clean(branchScenario(b, s).Title); b.Status(s).Blocks() {
+			c.Failure = &junitMessage{verdict}
+			suite.Failures++
+		} else {
+			c.Output = verdict
+		}
+		suite.Cases = append(suite.Cases, c)
+	}
+	return writeSuites(w, suite)
+}
+
+func writeSuites(w io.Writer, suites ...junitSuite) error {
+	all := junitSuites{Name: "hotslot"}
+	for _, s := range suites {
 		all.Tests += s.Tests
 		all.Failures += s.Failures
 		all.Errors += s.Errors

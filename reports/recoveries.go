@@ -15,7 +15,8 @@ func describeCoverage(c *result.Changes) string {
 	var tested []string
 	for _, loss := range []result.Loss{result.PrimaryLoss, result.ZoneLoss} {
 		lacksTest := func(s result.StrategyChanges) bool {
-			return !slices.ContainsFunc(s.Recoveries, func(r result.RecoveryChange) bool { return r.Loss == loss })
+			return s.IsCompared &&
+				!slices.ContainsFunc(s.Recoveries, func(r result.RecoveryChange) bool { return r.Loss == loss })
 		}
 		if !slices.ContainsFunc(c.Strategies, lacksTest) {
 			tested = append(tested, "a "+string(loss))

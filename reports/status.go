@@ -27,11 +27,48 @@ func describeThreshold(t result.Threshold) string {
 	return fmt.Sprintf("%s is not met (simulated: %s)", t.Expr, formatValue(t))
 }
 
-func describeThresholds(thresholds []result.Threshold) (descriptions []string) {
-	for _, t := range thresholds {
-		descriptions = append(descriptions, describeThreshold(t))
+// explainMiss says why a strategy fails or is inconclusive.
+func explainMiss(m result.Miss) string {
+	switch {
+	case m.Threshold != nil:
+		return describeThreshold(*m.Threshold)
+	case m.Unfinished == nil && m.Verdict == result.Fail:
+		return `the SLO is met, although the file has expect = "miss"`
+	case m.Unfinished == nil:
+		return `the SLO is undecided, although the file has expect = "miss"`
 	}
-	return descriptions
+	var parts []string
+	for _, u := range m.Unfinished {
+		parts = append(parts, fmt.Sprint(u.Kind, " ", u.Name))
+	}
+	reason := "the run never reaches all that the file describes for " + text.List(parts)
+	if m.NeededS > 0 {
+		reason += fmt.Sprintf(`; move that earlier, or set duration = "%.0fs"`, m.NeededS)
+	}
+	return reason
+}
+
+// misses returns a function that describes the misses of a strategy that have the given status and, if they are
+// about a threshold, one of the selected topics.
+func misses(status result.Status, selected func(metric.Topic) bool) func(*result.StrategyChanges) []string {
+	return func(s *result.StrategyChanges) (descriptions []string) {
+		for _, m := range s.MissesWith(status) {
+			if m.Threshold == nil || selected(m.Threshold.Quantity.Topic) {
+				descriptions = append(descriptions, explainMiss(m))
+			}
+		}
+		return descriptions
+	}
+}
+
+func anyTopic(metric.Topic) bool { return true }
+
+// stillLead starts a first line about a verdict that the change has not caused.
+func stillLead(v result.Verdict) string {
+	if v == result.Inconclusive {
+		return "Still inconclusive"
+	}
+	return "Still failing"
 }
 
 // failures describes why a comparison fails, most important first. Changed traffic and hot keys or slots explain the
@@ -52,13 +89,13 @@ func failures(c *result.Changes) (all []doc.Line) {
 		recoveryNotes(c, func(r result.RecoveryChange) bool { return r.Fails && !r.After.Recovered }),
 		harmful(result.TagRef),
 		harmful(result.KeyRef, result.SlotRef),
-		missedThresholds(isAvailability),
-		missedThresholds(isOther),
+		misses(result.StatusFailed, isAvailability),
+		misses(result.StatusFailed, isOther),
 		harmful(),
 		regressions(isAvailability),
 		recoveryNotes(c, func(r result.RecoveryChange) bool { return r.Fails && r.After.Recovered }),
 		regressions(isOther),
-		missedThresholds(isCost),
+		misses(result.StatusFailed, isCost),
 		regressions(isCost),
 	} {
 		all = append(all, notes(c, "", describe)...)
@@ -72,15 +109,6 @@ func isAvailability(t metric.Topic) bool {
 }
 
 func isCost(t metric.Topic) bool { return t == metric.AboutCost }
-
-// missedThresholds returns a function that describes the thresholds on some topics that have begun to fail.
-func missedThresholds(selected func(metric.Topic) bool) func(*result.StrategyChanges) []string {
-	return func(s *result.StrategyChanges) []string {
-		return describeThresholds(slices.DeleteFunc(slices.Clone(s.NewlyFailing), func(t result.Threshold) bool {
-			return !selected(t.Quantity.Topic)
-		}))
-	}
-}
 
 // regressions returns a function that describes the metrics on some topics that got worse by more than the tolerance.
 // A loss of availability comes with its cause.
@@ -114,29 +142,42 @@ func changesStatus(c *result.Changes) (status, note string) {
 		if len(reasons) == 0 {
 			reasons, tail = warnings, warningsFail
 		}
-	case result.StatusStillFailing:
-		lead = "Still failing: "
-		reasons = notes(c, "", func(s *result.StrategyChanges) []string { return describeThresholds(s.StillFailing) })
 	case result.StatusInconclusive:
-		lead, reasons = "Inconclusive: ", slices.Concat(
-			notes(c, "", func(s *result.StrategyChanges) []string { return describeThresholds(s.Inconclusive) }),
-			notes(c, "", describeSuspicion),
-			notes(c, "", recoveryNotes(c, result.RecoveryChange.IsUnclear)))
+		lead, reasons = "Inconclusive: ", notes(c, "", misses(result.StatusInconclusive, anyTopic))
 	case result.StatusWarned:
 		lead, reasons = "Passed with "+text.Plural(len(warnings), "warning")+": ", warnings
 		if len(reasons) == 0 {
-			lead, reasons = "Passed, but ", notes(c, "", describeMissingRecovery)
+			lead, reasons = "Passed, but ", slices.Concat(notes(c, "", describeSuspicion),
+				notes(c, "", recoveryNotes(c, result.RecoveryChange.IsUnclear)), notes(c, "", describeMissingRecovery))
 		}
-	case result.StatusPassed:
-		lead, reasons = "Passed: ", acceptedNote(c.Approvals)
-		if reasons != nil {
-			lead = "Passed with "
-		}
+	case result.StatusStillFailing:
+		lead, reasons = stillLead(inheritedVerdict(c))+": ", notes(c, "", misses(result.StatusStillFailing, anyTopic))
+		tail = ", as before the change"
 	}
-	if len(reasons) == 0 {
-		return lead + "no regression beyond the tolerance" + describeCoverage(c), ""
+	if accepted := acceptedNote(c.Approvals); accepted != nil && c.Status() > result.StatusWarned {
+		lead, reasons, tail = "Passed with ", accepted, ""
+	}
+	holds := func(s result.StrategyChanges) bool {
+		return hasSharedQuestion(s) && s.After != nil && s.After.SLO.IsMet()
+	}
+	if len(reasons) == 0 && slices.ContainsFunc(c.Strategies, holds) {
+		return "Passed: no regression, and the SLO holds under the new conditions", ""
+	} else if len(reasons) == 0 {
+		return "Passed: no regression beyond the tolerance" + describeCoverage(c), ""
 	}
 	return lead + strings.TrimSuffix(reasons[0].Text, ".") + tail, reasons[0].Text
+}
+
+func hasSharedQuestion(s result.StrategyChanges) bool { return s.Question == result.SharedQuestion }
+
+// inheritedVerdict returns Fail if any miss in c is a failure, and Inconclusive otherwise.
+func inheritedVerdict(c *result.Changes) result.Verdict {
+	for _, s := range c.Strategies {
+		if slices.ContainsFunc(s.Misses, func(m result.Miss) bool { return m.Verdict == result.Fail }) {
+			return result.Fail
+		}
+	}
+	return result.Inconclusive
 }
 
 // describeSuspicion describes the most serious regression that the seeds do not confirm, if any.

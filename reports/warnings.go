@@ -1,6 +1,7 @@
 package reports
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 
@@ -14,10 +15,10 @@ func changeWarnings(c *result.Changes) []doc.Line {
 	const label = "WARNING"
 	lines := slices.Concat(
 		notes(c, label, recoveryNotes(c, result.RecoveryChange.Warns)),
-		notes(c, label, func(s *result.StrategyChanges) []string { return describeWarnings(s.Warnings, s.Metrics) }),
+		notes(c, label, describeWarnings),
 		notes(c, label, trafficNotes(result.ChangeWarns)))
 	var general []doc.Line
-	for _, description := range describeWarnings(c.Warnings, nil) {
+	for _, description := range describeWarnings(&result.StrategyChanges{Warnings: c.Warnings}) {
 		general = append(general, line(label, description+"."))
 	}
 	if c.Partial { // It qualifies everything else.
@@ -26,16 +27,16 @@ func changeWarnings(c *result.Changes) []doc.Line {
 	return append(lines, general...)
 }
 
-func describeWarnings(warnings []result.ChangeWarning, metrics []result.MetricChange) (descriptions []string) {
-	for _, w := range warnings {
+func describeWarnings(s *result.StrategyChanges) (descriptions []string) {
+	for _, w := range s.Warnings {
 		if !w.Accepted {
-			descriptions = append(descriptions, describeWarning(w, metrics))
+			descriptions = append(descriptions, describeWarning(s, w))
 		}
 	}
 	return descriptions
 }
 
-func describeWarning(w result.ChangeWarning, metrics []result.MetricChange) string {
+func describeWarning(s *result.StrategyChanges, w result.ChangeWarning) string {
 	fromTo := fmt.Sprintf("from %g to %g", w.Before, w.After)
 	switch w.Kind {
 	case result.RunInterrupted:
@@ -67,18 +68,26 @@ func describeWarning(w result.ChangeWarning, metrics []result.MetricChange) stri
 	case result.CostUnknown:
 		return "the costs cannot be compared without prices in the same currency"
 	case result.MetricAdded:
-		for _, m := range metrics {
-			if m.Quantity == w.Subject {
-				return m.Label + " is " + text.MetricMean(&m, m.After) + ", with no earlier value to compare it with"
-			}
+		m := s.MetricOf(&w)
+		return m.Label + " is " + text.MetricMean(m, m.After) + ", with no earlier value to compare it with"
+	case result.LoadLowered:
+		if w.After == 0 {
+			return "the workload " + w.Subject + " is no longer tested"
 		}
+		return fmt.Sprintf("%s is now tested at %s of its earlier load",
+			cmp.Or(w.Subject, "every workload"), text.Percent(w.After))
+	case result.QuestionEasier:
+		return "the new conditions make the test easier: on the same system, " + describeChange(s.MetricOf(&w))
+	case result.HeadroomLost:
+		return fmt.Sprintf("little headroom is left: the busiest resource went from %s to %s in use",
+			text.Percent(w.Before), text.Percent(w.After))
 	case result.ThresholdLoosened:
 		if w.Replacement == "" {
 			return "the threshold " + w.Subject + " was removed"
 		}
 		return "the threshold " + w.Subject + " was loosened to " + w.Replacement
 	case result.StrategyRemoved:
-		return w.Subject + ": only in the first result, so no longer tested"
+		return "the strategy " + w.Subject + " is no longer tested"
 	case result.DurationChanged:
 		return fmt.Sprintf("the run length changed from %g s to %g s, which skews the effect of faults and "+
 			"growing queues", w.Before, w.After)

@@ -20,6 +20,7 @@ type Branch struct {
 // A BranchScenario is the outcome for one scenario, or for the whole check if File is empty.
 type BranchScenario struct {
 	File        string    `json:"file,omitempty"`
+	Unchanged   bool      `json:"unchanged,omitzero"` // the base has the same file and recordings, so it was only run
 	RenamedFrom string    `json:"renamed_from,omitempty"`
 	Obstacle    Obstacle  `json:"obstacle,omitempty"`
 	Errors      []string  `json:"errors,omitempty"`   // that explain the obstacle
@@ -72,46 +73,38 @@ func (b *Branch) Status(s *BranchScenario) Status {
 	return s.ResultStatus()
 }
 
-// ResultStatus returns the worse of the statuses of the run and the comparison.
+// ResultStatus returns the status of the comparison or, if there is none, that of the run.
 func (s *BranchScenario) ResultStatus() Status {
-	if s.Changes == nil {
-		return s.RunStatus()
-	}
-	return min(s.RunStatus(), s.Changes.Status())
-}
-
-// RunStatus returns the status that the SLO and the assertions give s.
-func (s *BranchScenario) RunStatus() Status {
 	switch {
-	case s.Outcome == Fail && s.Changes != nil && s.Changes.Status() == StatusStillFailing:
-		return StatusStillFailing
-	case s.Outcome == Fail:
-		return StatusFailed
-	case s.Outcome == Inconclusive:
-		return StatusInconclusive
+	case s.Changes != nil:
+		return s.Changes.Status()
+	case s.Outcome == "" || s.Outcome == Pass:
+		return StatusPassed
 	}
-	return StatusPassed
+	return Miss{Verdict: s.Outcome, IsNew: !s.Unchanged}.Status()
 }
 
-// Sort orders the scenarios from worst to best. A warning that counts as a failure comes after the real ones.
+// Sort orders the changed scenarios from worst to best, and then the others. A warning that counts as a failure
+// comes after the real ones, and a change that was accepted before one that had no effect.
 func (b *Branch) Sort() {
-	// Among equals, the lowest rank comes first.
 	rank := func(s *BranchScenario) int {
-		onlyWarns := s.Changes != nil && s.RunStatus() != StatusFailed &&
-			!slices.ContainsFunc(s.Changes.Strategies, func(c StrategyChanges) bool { return c.Fails() })
-		switch {
-		case s.Obstacle.Fails():
-			return 0
-		case s.Warns() && s.ResultStatus() > b.Status(s):
-			return 2
-		case onlyWarns:
-			return 3
-		}
-		return 1
+		c, status := cmp.Or(s.Changes, &Changes{}), b.Status(s)
+		hasFailure := s.Changes == nil && s.ResultStatus() == StatusFailed ||
+			slices.ContainsFunc(c.Strategies, func(c StrategyChanges) bool { return c.Fails() })
+		return slices.Index([]bool{
+			s.Obstacle.Fails(),
+			hasFailure,
+			status == StatusFailed,
+			status == StatusInconclusive,
+			status == StatusWarned,
+			s.Approval != nil || len(c.Approvals) > 0,
+			!s.Unchanged && status == StatusStillFailing,
+			!s.Unchanged,
+			status == StatusStillFailing,
+			true,
+		}, true)
 	}
-	slices.SortStableFunc(b.Scenarios, func(x, y BranchScenario) int {
-		return cmp.Or(cmp.Compare(b.Status(&x), b.Status(&y)), cmp.Compare(rank(&x), rank(&y)))
-	})
+	slices.SortStableFunc(b.Scenarios, func(x, y BranchScenario) int { return cmp.Compare(rank(&x), rank(&y)) })
 }
 
 // IsPartial reports whether the check was stopped before it had judged every scenario.

@@ -8,7 +8,7 @@ import (
 )
 
 // ChangesSchema identifies the JSON format of [Changes].
-const ChangesSchema = "hotslot.compare/4"
+const ChangesSchema = "hotslot.compare/5"
 
 // Changes holds the differences between two results. The simulation is deterministic,
 // so every difference comes from a change in the scenario, the seeds or the simulator.
@@ -16,13 +16,9 @@ type Changes struct {
 	Schema     string            `json:"schema"`
 	Before     Scenario          `json:"before"`
 	After      Scenario          `json:"after"`
-	Tolerance  float64           `json:"tolerance"`  // tolerated regression, such as 0.05 for 5%
-	Duration   [2]float64        `json:"duration_s"` // measured time of each run, before and after
-	Warmup     [2]float64        `json:"warmup_s"`
-	Strategies []StrategyChanges `json:"strategies"`       // strategies in both results
-	Added      []string          `json:"added"`            // strategies only in the second result
-	Removed    []string          `json:"removed"`          // strategies only in the first result
-	Verdict    Verdict           `json:"verdict"`          // Fail if Status is StatusFailed
+	Tolerance  float64           `json:"tolerance"`        // tolerated regression, such as 0.05 for 5%
+	Strategies []StrategyChanges `json:"strategies"`       // those of the second result
+	Verdict    Verdict           `json:"verdict"`          // Pass unless the Status blocks the change
 	Settings   []SettingChange   `json:"settings"`         // empty if either result does not record its settings
 	Partial    bool              `json:"partial,omitzero"` // either result is from an interrupted run
 
@@ -46,7 +42,19 @@ type SettingChange struct {
 
 // StrategyChanges holds the differences for one strategy.
 type StrategyChanges struct {
-	Name             string         `json:"name"`
+	Name string `json:"name"`
+	// Misses lists what keeps the second version from passing "simulate run".
+	Misses []Miss `json:"misses"`
+	// IsCompared is false for a new strategy, and for a what-if: one that is not the baseline and may miss the SLO in
+	// both versions. The remaining fields are then empty, apart from the warnings about its assertions.
+	IsCompared bool `json:"compared"`
+
+	Question Asked `json:"question"`
+	// Effects compares the first system on its own question and on the second one. Only the SLO judges them.
+	Effects []MetricChange `json:"question_effects,omitempty"`
+	// Causes lists the changed settings that apply to the strategy, apart from those of a shared question.
+	Causes []SettingChange `json:"causes,omitempty"`
+
 	Offered          [2]float64     `json:"offered_load"`      // open-loop ops/s, before and after
 	Metrics          []MetricChange `json:"metrics"`           // those that either result has, most serious first
 	NewFindings      []Diagnostic   `json:"new_findings"`      // findings only in the second result
@@ -60,22 +68,54 @@ type StrategyChanges struct {
 	// the outcome of each kind of failure; empty if failures were not tested
 	Recoveries []RecoveryChange `json:"recoveries,omitempty"`
 
-	// Thresholds that do not pass in the second result are in StillFailing if they also failed
-	// in the first, and otherwise in NewlyFailing or Inconclusive.
-	NewlyFailing []Threshold `json:"newly_failing_thresholds"`
-	StillFailing []Threshold `json:"still_failing_thresholds"`
-	Inconclusive []Threshold `json:"inconclusive_thresholds"`
-
 	Warnings []ChangeWarning `json:"warnings,omitempty"`
 
-	Before *Strategy `json:"-"` // Before and After are nil after decoding from JSON
+	// Before and After are the outcomes that are compared. Both are nil after decoding from JSON.
+	Before *Strategy `json:"-"`
 	After  *Strategy `json:"-"`
+}
+
+// Asked says which question the two systems of a comparison have faced: the load, the faults and the duration.
+type Asked string
+
+// Values of Asked.
+const (
+	SameQuestion   Asked = "same"   // it has not changed
+	SharedQuestion Asked = "shared" // it has changed, and both systems have faced the second one
+	OwnQuestions   Asked = "own"    // the first result is saved, or its system cannot run the second question
+)
+
+// A Miss is a reason why a strategy fails or is inconclusive.
+type Miss struct {
+	Verdict Verdict `json:"verdict"` // Fail or Inconclusive
+	// Threshold is nil if the run is Unfinished, or if the strategy does not miss the SLO as its file expects.
+	Threshold  *Threshold `json:"threshold,omitempty"`
+	Unfinished []Ref      `json:"unfinished,omitempty"`       // see [SLO.Unfinished]
+	NeededS    float64    `json:"needed_duration_s,omitzero"` // see [SLO.NeededS]
+	// IsNew is false if the first version has the same miss on its own question, and the second is no worse.
+	IsNew bool `json:"new"`
+}
+
+// Status returns the status that m gives a comparison.
+func (m Miss) Status() Status {
+	switch {
+	case !m.IsNew:
+		return StatusStillFailing
+	case m.Verdict == Fail:
+		return StatusFailed
+	}
+	return StatusInconclusive
+}
+
+// MissesWith returns the misses of s that have the given status.
+func (s *StrategyChanges) MissesWith(status Status) []Miss {
+	return slices.DeleteFunc(slices.Clone(s.Misses), func(m Miss) bool { return m.Status() != status })
 }
 
 // Fails reports whether a threshold has begun to fail, a new finding or a change in traffic is harmful,
 // or a metric or a recovery regressed by more than the tolerance.
 func (s *StrategyChanges) Fails() bool {
-	return len(s.NewlyFailing) > 0 || slices.ContainsFunc(s.NewFindings, s.IsHarmful) ||
+	return len(s.MissesWith(StatusFailed)) > 0 || slices.ContainsFunc(s.NewFindings, s.IsHarmful) ||
 		slices.ContainsFunc(s.Recoveries, func(c RecoveryChange) bool { return c.Fails }) ||
 		slices.ContainsFunc(s.Traffic, func(c TrafficChange) bool { return c.Level == ChangeFails }) ||
 		slices.ContainsFunc(s.Metrics, func(m MetricChange) bool { return m.Fails() })

@@ -51,7 +51,6 @@ type Keyspace struct {
 	LostShare   float64 `json:"lost_share,omitzero"` // share of a test's reads that miss, but not just on first use
 	Lifetime    float64 `json:"lifetime_s,omitzero"` // the TTL, or less if the names contain the time
 
-	// The remaining fields are not set for a recorded pattern, whose [Growth] has been measured.
 	Writes     float64 `json:"writes_per_s,omitzero"` // that create a key if it is missing
 	Persistent float64 `json:"persistent,omitzero"`   // share of the keys that are left without a TTL
 	MaxLength  int     `json:"max_length,omitzero"`   // to which collections are trimmed; 0 if they are not

@@ -8,13 +8,18 @@ type Status int
 // Values of Status, worst first.
 const (
 	StatusFailed       Status = iota // the change causes a failure, or a warning that counts as one
-	StatusStillFailing               // a threshold fails both before and after the change
-	StatusInconclusive               // more seeds are needed
-	StatusWarned                     // there is a warning, or neither version recovers from a failure
+	StatusInconclusive               // the change leaves the SLO or an assertion without a verdict
+	// StatusWarned stands for a warning, for a regression that the seeds do not confirm, and for a failure from which
+	// neither version recovers.
+	StatusWarned
+	StatusStillFailing // the first version did not pass either, and the change makes nothing worse
 	StatusPassed
 )
 
-// Status returns the outcome of the comparison. Only [StatusFailed] makes "simulate compare" fail.
+// Blocks reports whether a change with this status must not be merged.
+func (s Status) Blocks() bool { return s <= StatusInconclusive }
+
+// Status returns the outcome of the comparison.
 func (c *Changes) Status() Status {
 	status := StatusPassed
 	switch warnings := c.HasWarnings(); {
@@ -32,18 +37,18 @@ func (c *Changes) Status() Status {
 // status returns the outcome for one strategy, apart from its warnings.
 func (s *StrategyChanges) status() Status {
 	isSuspected := func(m MetricChange) bool { return m.Suspected && !m.Excused }
+	status := StatusPassed
 	switch {
 	case s.Fails():
-		return StatusFailed
-	case len(s.StillFailing) > 0:
-		return StatusStillFailing
-	case len(s.Inconclusive) > 0, slices.ContainsFunc(s.Metrics, isSuspected),
-		slices.ContainsFunc(s.Recoveries, RecoveryChange.IsUnclear):
-		return StatusInconclusive
-	case slices.ContainsFunc(s.Recoveries, RecoveryChange.NeitherRecovers):
-		return StatusWarned
+		status = StatusFailed
+	case slices.ContainsFunc(s.Metrics, isSuspected), slices.ContainsFunc(s.Recoveries, RecoveryChange.IsUnclear),
+		slices.ContainsFunc(s.Recoveries, RecoveryChange.NeitherRecovers):
+		status = StatusWarned
 	}
-	return StatusPassed
+	for _, m := range s.Misses {
+		status = min(status, m.Status())
+	}
+	return status
 }
 
 // HasWarnings reports whether the change causes a warning that is not accepted.
@@ -66,6 +71,15 @@ type ChangeWarning struct {
 	Accepted    bool              `json:"accepted,omitzero"` // see [Approval]
 }
 
+// MetricOf returns the metric that a warning of the kind [MetricAdded] or [QuestionEasier] is about.
+func (s *StrategyChanges) MetricOf(w *ChangeWarning) *MetricChange {
+	all := s.Metrics
+	if w.Kind == QuestionEasier {
+		all = s.Effects
+	}
+	return &all[slices.IndexFunc(all, func(m MetricChange) bool { return m.Quantity == w.Subject })]
+}
+
 // A ChangeWarningKind determines what the Subject, Before and After of a [ChangeWarning] mean.
 type ChangeWarningKind string
 
@@ -81,6 +95,9 @@ const (
 	GossipOff         ChangeWarningKind = "gossip"       // the setting
 	FailoverOff       ChangeWarningKind = "failover"     // the setting
 	EventRemoved      ChangeWarningKind = "event"        // the event
+	LoadLowered       ChangeWarningKind = "less-load"    // the workload, or "" for all; 1, and the share that is left
+	QuestionEasier    ChangeWarningKind = "easier"       // the effect that shows it
+	HeadroomLost      ChangeWarningKind = "headroom"     // see [Strategy.Utilization]
 	CostUnknown       ChangeWarningKind = "prices"
 	MetricAdded       ChangeWarningKind = "new"       // the [MetricChange.Quantity] that has no earlier value
 	ThresholdLoosened ChangeWarningKind = "threshold" // the threshold, which was removed if it has no Replacement

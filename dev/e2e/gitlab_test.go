@@ -143,7 +143,7 @@ func TestGitLabTemplate(t *testing.T) {
 		return log
 	}
 	pipeline(changes[1].status, changes[1].summary)
-	wantMatch(t, filepath.Join(dir, "hotslot-reports/sessions/junit.xml"), "<testcase")
+	wantMatch(t, filepath.Join(dir, "hotslot-reports/junit.xml"), "<testcase")
 
 	// The next pipeline finds the binary and all results in the cache.
 	t.Setenv("GOFLAGS", "-no-build-may-run")

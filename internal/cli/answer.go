@@ -29,26 +29,38 @@ type answerKind[T any] struct {
 	charts     func(*T) []*plots.Chart
 	chartNames []string
 	saved      func(*T) *result.SavedScenario // nil if the answer has no scenario that confirms it
+	junit      func(io.Writer, *T) error      // nil if the answer has no JUnit report
 	isPartial  func(*T) bool
 	hasDrafts  bool
 }
 
 var (
-	capacityAnswer = answerKind[result.Capacity]{"capacity.json", "report", always(reports.Capacity), nil,
-		plots.ForCapacity, plots.CapacityNames, func(c *result.Capacity) *result.SavedScenario {
-			return &c.SavedScenario
-		}, (*result.Capacity).IsPartial, false}
-	adviceAnswer = answerKind[result.Advice]{"advice.json", "report", reports.Advice, page.Advice, plots.ForAdvice,
-		plots.ResultNames, nil, (*result.Advice).IsPartial, false}
-	changesAnswer = answerKind[result.Changes]{"comparison.json", "report", always(reports.Changes), nil,
-		plots.ForChanges, plots.ChangesNames, nil, (*result.Changes).IsPartial, false}
-	branchAnswer = answerKind[result.Branch]{"summary.json", "summary", always(reports.Branch), nil,
-		func(*result.Branch) []*plots.Chart { return nil }, nil, nil, (*result.Branch).IsPartial, false}
-	benchAnswer = answerKind[result.Bench]{"bench.json", "report", always(reports.Bench), nil,
-		plots.ForBench, plots.BenchNames, nil, (*result.Bench).IsPartial, false}
-	reviewAnswer = answerKind[result.Review]{"review.json", "review", reviewdoc.Document, nil, plots.ForReview,
-		plots.ReviewNames, func(r *result.Review) *result.SavedScenario { return &r.SavedScenario },
-		(*result.Review).IsPartial, true}
+	capacityAnswer = answerKind[result.Capacity]{
+		jsonFile: "capacity.json", name: "report", document: always(reports.Capacity),
+		charts: plots.ForCapacity, chartNames: plots.CapacityNames, isPartial: (*result.Capacity).IsPartial,
+		saved: func(c *result.Capacity) *result.SavedScenario { return &c.SavedScenario },
+	}
+	adviceAnswer = answerKind[result.Advice]{
+		jsonFile: "advice.json", name: "report", document: reports.Advice, page: page.Advice,
+		charts: plots.ForAdvice, chartNames: plots.ResultNames, isPartial: (*result.Advice).IsPartial,
+	}
+	changesAnswer = answerKind[result.Changes]{
+		jsonFile: "comparison.json", name: "report", document: always(reports.Changes),
+		charts: plots.ForChanges, chartNames: plots.ChangesNames, isPartial: (*result.Changes).IsPartial,
+	}
+	branchAnswer = answerKind[result.Branch]{
+		jsonFile: "summary.json", name: "summary", document: always(reports.Branch), junit: reports.JUnitBranch,
+		charts: func(*result.Branch) []*plots.Chart { return nil }, isPartial: (*result.Branch).IsPartial,
+	}
+	benchAnswer = answerKind[result.Bench]{
+		jsonFile: "bench.json", name: "report", document: always(reports.Bench),
+		charts: plots.ForBench, chartNames: plots.BenchNames, isPartial: (*result.Bench).IsPartial,
+	}
+	reviewAnswer = answerKind[result.Review]{
+		jsonFile: "review.json", name: "review", document: reviewdoc.Document,
+		charts: plots.ForReview, chartNames: plots.ReviewNames, isPartial: (*result.Review).IsPartial,
+		saved: func(r *result.Review) *result.SavedScenario { return &r.SavedScenario }, hasDrafts: true,
+	}
 )
 
 // always adapts a report that has no separate details.
@@ -95,6 +107,9 @@ func (k answerKind[T]) outputs(found *T) []output {
 		{k.jsonFile, as(jsonFormat)},
 		{k.name + ".md", as(markdownFormat)},
 		{k.name + ".html", as(htmlFormat)},
+	}
+	if k.junit != nil {
+		all = append(all, output{junitFile, func(w io.Writer) error { return k.junit(w, found) }})
 	}
 	if k.saved != nil && (found == nil || k.saved(found).Text != "") {
 		all = append(all, output{confirmationFile, func(w io.Writer) error {

@@ -28,6 +28,7 @@ type batch struct {
 	scenarios []*scenario.Scenario
 	violated  []*result.Result    // timelines of the runs that violated an invariant
 	dirs      []outdir.Dir        // output directory of each scenario; nil without --out
+	omitted   []string            // names of the outputs that are not saved
 	written   []string            // paths of the files saved in dirs
 	engine    func() *page.Engine // calls loadEngine once
 	timing    string              // how long the latest scenario took, printed after its result

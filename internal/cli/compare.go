@@ -9,7 +9,6 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
-	"strings"
 
 	"github.com/spf13/cobra"
 
@@ -44,32 +43,33 @@ func (m *Main) compareCommand() *cobra.Command {
 	f.cmd = &cobra.Command{
 		Use:   "compare {BEFORE AFTER | --base COMMIT SCENARIO... [-- TEST...]}",
 		Short: "Compare two results, or a branch with its base, and explain what changed",
-		Long: `Compare two results strategy by strategy. Each argument is either a saved result
-(a directory from "run --out" or a file from "run --format json") or a scenario.
-Flags such as --set and --load apply to each scenario. Both sides use the same
-seeds: those of the saved result, or else those of AFTER. The comparison covers
-latency, errors, data loss, the use of every resource, and the monthly cost.
-For an application that "simulate record" has recorded, it names the command that
-adds a hot key, round trips, growth or load. If both arguments are scenarios and more
-than their traffic may differ, each also loses its busiest primary, that primary's
-host and each zone at a light load, and the worst recoveries are compared.
+		Long: `Compare two results. Each argument is either a scenario or a saved result (a
+directory from "run --out" or a file from "run --format json"). Flags such as --set
+and --load apply to each scenario. Both sides use the same seeds: those of the saved
+result, or else those of AFTER. Baselines are paired, and other strategies by name.
 
-The first line says whether the change passed, and why. Fewer replicas, weaker
-persistence and loosened thresholds are reported as warnings. The github format
-annotates the lines that changed. A failure comes with the line that accepts it,
-and so does a warning with --fail-on-warnings.
+A change to the system is compared by latency, errors, data loss, the use of every
+resource, the monthly cost, and the recovery from the loss of a primary, its host
+and each zone. For an application that "simulate record" has recorded, compare names
+the command that adds a hot key, round trips, growth or load. A change to the load,
+the faults or the duration is given to both scenarios, and only the SLO judges it.
 
-The exit status is 3 if a threshold has begun to fail, a metric regressed by more
-than --max-regression, a recovery is slower, or there is a harmful change, such as
-many keys in one slot. It is 2 if the results have no strategy in common.
+The first line says whether the change passed, and why. Less redundancy, an easier
+test and a loosened threshold are warnings. A failure comes with the line that
+accepts it, and so does a warning with --fail-on-warnings. The github format
+annotates the lines that changed.
+
+The exit status is 3 for a regression, a harmful change or a newly missed limit, and
+6 if the change leaves a limit inconclusive. A limit that BEFORE misses too does not
+count, unless the change makes it worse.
 
 With --base, compare is the whole check of a pull request. It runs each SCENARIO in
 the Git working tree, and compares it with its version in the last commit that HEAD
 shares with COMMIT, also if it was renamed. Quote patterns such as 'capacity/**/*.toml',
 so that deleted scenarios are noticed. A command after -- is recorded first, here and
-in a copy of the base. As with run, the status is also 3 for a missed SLO and 6 for an
-inconclusive one. --out gets summary.md and the reports on each scenario, and
---max-time defaults to 30m. SECURITY.md says what a checkout cannot make it do.`,
+in a copy of the base. --out gets summary.md, junit.xml and the reports on each
+scenario, and --max-time defaults to 30m. SECURITY.md says what a checkout cannot
+make it do.`,
 		Example: `  simulate init mine.toml --from hot-counter
   simulate run mine.toml --format json >before.json
   simulate compare before.json mine.toml
@@ -191,10 +191,7 @@ func (m *Main) compare(ctx context.Context, files []string, f *compareFlags) err
 	if err != nil {
 		return m.fail(err)
 	}
-	if c.Verdict == result.Fail {
-		return exitFailed
-	}
-	return nil
+	return statusForChange(c.Status())
 }
 
 // compareSides simulates the sides that are scenarios, and judges the change from the first side to the second.
@@ -221,20 +218,15 @@ func (m *Main) compareSides(
 		}
 		both[i] = result.Rounded(r)
 	}
-	c := gate.Compare(both[0], both[1], f.maxRegression/100)
+	c, err := gate.Judge(ctx, lab.New(m.labOptions("comparison", f.quiet, options)), scenarios, both,
+		gate.Options{Tolerance: f.maxRegression / 100, WarningsFail: f.failOnWarnings, NoFailures: f.noFailures})
+	if err != nil {
+		return nil, err
+	}
 	if err := m.checkComparable(files, c); err != nil {
 		return nil, err
 	}
-	if !f.noFailures && !slices.Contains(scenarios[:], nil) {
-		failures := lab.New(m.labOptions("failures", f.quiet, options))
-		if err := gate.AddRecoveries(ctx, failures, c, scenarios); err != nil {
-			return nil, fmt.Errorf("testing failures, which --no-failures skips: %w", err)
-		}
-	}
 	reports.ExplainChanges(c)
-	if f.failOnWarnings {
-		gate.FailOnWarnings(c)
-	}
 	if after := scenarios[1]; after != nil {
 		for i := range c.Settings {
 			c.Settings[i].Line = after.Line(c.Settings[i].Path)
@@ -243,14 +235,12 @@ func (m *Main) compareSides(
 	return c, nil
 }
 
-// checkComparable returns an error if the two sides have no strategy in common, or if only one has operations.
+// checkComparable returns an error if only one side has operations.
 func (m *Main) checkComparable(files []string, c *result.Changes) error {
-	if len(c.Strategies) == 0 {
-		return inputError(
-			fmt.Sprintf("%s (%s) and %s (%s) have no strategy in common. Strategies are matched by name",
-				files[0], strings.Join(c.Removed, ", "), files[1], strings.Join(c.Added, ", ")))
-	}
 	for _, s := range c.Strategies {
+		if !s.IsCompared {
+			continue
+		}
 		switch idle := slices.Index([]bool{s.Before.NoOperations(), s.After.NoOperations()}, true); {
 		case s.Before.NoOperations() && s.After.NoOperations():
 			m.warn("warning: strategy %s has no operations in either result, "+

@@ -75,16 +75,17 @@ func TestAcceptLineHasASize(t *testing.T) {
 
 // The size of a finding is that of its cause, whatever else the message counts or the run does to the keys.
 func TestSizeOfAFinding(t *testing.T) {
-	for want, oldnew := range map[string][]string{
-		`accept."wide-tag {token}:*" = "5k keys"`: {"token:", "{token}:", `"1h"`, "'200ms'\nprefill = 1"},
-		`accept."big-key token:0" = "2MB"`:        {"5000", "20\nvalue_size = '2MB'", "2k/s", "100/s"},
+	for name, test := range map[string]struct {
+		size   string
+		oldnew []string
+	}{
+		"wide-tag {token}:*": {"5k keys", []string{"token:", "{token}:", `"1h"`, "'200ms'\nprefill = 1"}},
+		"big-key token:0":    {"2MB", []string{"5000", "20\nvalue_size = '2MB'", "2k/s", "100/s"}},
 	} {
-		changed := strings.NewReplacer(oldnew...).Replace(tokens)
-		lines := acceptLines(compareTexts(t, result.StatusFailed, tokens, changed, ""))
-		contains(t, "the lines", lines, want)
-		dir := t.TempDir()
-		wantStatus(t, exitPassed,
-			"compare --no-failures "+write(t, dir, "a.toml", tokens)+" "+write(t, dir, "b.toml", lines+changed))
+		// A line with the wrong size is corrected, and not replaced with those of the settings.
+		changed := fmt.Sprintf("accept.%q = 0", name) + strings.NewReplacer(test.oldnew...).Replace(tokens)
+		c := compareTexts(t, result.StatusFailed, tokens, changed, "")
+		contains(t, "the lines", acceptLines(c), fmt.Sprintf("accept.%q = %q", name, test.size))
 	}
 }
 
@@ -118,7 +119,7 @@ func TestUnusedAcceptLineIsANote(t *testing.T) {
 func TestEveryWarningCanBeAccepted(t *testing.T) {
 	tier.Slow(t)
 	const needsGossip = `node = { appendonly = true, min_replicas_to_write = 1 }
-event.late = { at = "19ms", do = "stall", node = "primary 0", block_time = "1us" }`
+event.late = { at = "1ms", do = "stall", node = "primary 0", block_time = "1us" }`
 	const base = `
 duration = "20ms"
 warmup = "0s"
@@ -144,8 +145,8 @@ strategy.b = {}
 		{`, "errors.rate < 5%"`, "", `accept."threshold errors.rate < 5%" = "removed"`},
 		{"strategy.b", "#", `accept."strategy b" = "removed"`},
 		{"$100/", "100 EUR/", `accept.prices = "not comparable"`},
-		{`"20ms"`, `"25ms"`, `accept.duration = "25ms"`},
-		{`"0s"`, `"1ms"`, `accept.warmup = "1ms"`},
+		{`"20ms"`, `"19ms"`, `accept.duration = "19ms"`},
+		{"500/s", "250/s", `accept."less-load w" = "50%"`},
 		{"strategy.a", `workload.q = { kind = "queue", keys = "q", rate = "200/s", processing_time = "1ms" }` +
 			"\nstrategy.a", `accept."new consumers.utilization{workload:q}" = `},
 	} {
@@ -279,7 +280,9 @@ func TestOutageHasACause(t *testing.T) {
 		}) {
 			t.Errorf("%s: got the cause %+v, want %s: %s", test.new, cause, test.setting, test.reason)
 		}
-		contains(t, test.new, acceptLines(c), "accept.cost = ")
+		if !slices.Contains(metricsThat(c, regress), metric.Cost) {
+			t.Errorf("%s: the cost has not regressed", test.new)
+		}
 		if test.old == "primaries = 3" {
 			accepted := write(t, dir, "accepted.toml", acceptLines(c)+changed)
 			wantStatus(t, exitPassed, "compare --fail-on-warnings "+args+accepted)
@@ -291,11 +294,13 @@ func TestLongerOutageFails(t *testing.T) {
 	base := `slo = ["cost < 1000", "errors.rate < 90%"]` + tokens +
 		"[event.kill]\nat = '80ms'\ndo = 'kill'\nnode = 'primary 0'\n"
 	changed := strings.NewReplacer("80ms", "20ms", "r6g.large", "r6g.xlarge").Replace(base)
-	c := compareTexts(t, result.StatusFailed, base, changed, "")
+	dir := t.TempDir() // A saved result cannot be given the earlier crash.
+	saved := write(t, dir, "base.json", call("run", "--format", "json", write(t, dir, "base.toml", base)).out)
+	c := wantChanges(t, result.StatusFailed, saved+" "+write(t, dir, "changed.toml", changed))
 	if got := metricsThat(c, regress); len(got) == 0 || got[0] != metric.OutageLongest {
 		t.Errorf("%v regressed, want the longest outage first", got)
 	}
-	if got := c.Strategies[0].NewlyFailing; len(got) != 1 || got[0].Quantity.Metric != metric.Cost {
+	if got := newlyFailing(c.Strategies[0]); len(got) != 1 || got[0].Quantity.Metric != metric.Cost {
 		t.Errorf("%+v have begun to fail, want the limit on cost", got)
 	}
 }

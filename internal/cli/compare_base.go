@@ -74,9 +74,7 @@ func (m *Main) compareWithBase(ctx context.Context, patterns, test []string, f *
 		c.addFailure(ctx, result.BranchScenario{Obstacle: result.CheckFailed}, err)
 	}
 	c.found.Sort()
-	if c.found.Status(&c.found.Scenarios[0]) == result.StatusFailed {
-		c.status = worseStatus(c.status, exitFailed)
-	}
+	c.status = worseStatus(c.status, statusForChange(c.found.Status(&c.found.Scenarios[0])))
 	if f.format == githubFormat {
 		to.format = textFormat
 	}
@@ -174,6 +172,7 @@ func (c *branchCheck) judgeAll(ctx context.Context, pairs []checkout.Pair, scrat
 	}
 	runs := &batch{Main: c.Main, flags: &runFlags{flagSet: f.flagSet, Options: f.Options,
 		out: f.out, jobs: f.jobs, quiet: f.quiet, cache: cache}}
+	runs.omitted = []string{markdownFile, junitFile} // The summary has the verdict on the change.
 	runs.engine = sync.OnceValue(func() *page.Engine { return runs.loadEngine(ctx) })
 	var valid []*scenario.Scenario
 	for _, p := range pairs {
@@ -204,7 +203,7 @@ func (c *branchCheck) judgeAll(ctx context.Context, pairs []checkout.Pair, scrat
 			s.Obstacle = result.CheckFailed
 			c.addFailure(ctx, s, err)
 		} else {
-			c.add(s, statusForResult(s.Result))
+			c.add(s, exitPassed)
 		}
 		if c.found.IsPartial() {
 			break
@@ -228,6 +227,9 @@ func (c *branchCheck) judge(ctx context.Context, p checkout.Pair, runs *batch, i
 	}
 	s.Result, s.Outcome = r, r.Outcome()
 	switch {
+	case c.base != nil && isUnchanged(p):
+		s.Unchanged = true
+		return s, nil
 	case c.base == nil, p.After.Scenario.Basis.Invented() != nil:
 		return s, nil
 	case p.Before == nil:
@@ -260,6 +262,15 @@ func (c *branchCheck) judge(ctx context.Context, p checkout.Pair, runs *batch, i
 	return s, err
 }
 
+// isUnchanged reports whether both versions have the same file, calibration and recordings.
+func isUnchanged(p checkout.Pair) bool {
+	if p.Before == nil || p.Before.Err != nil || p.Before.File != p.After.File {
+		return false
+	}
+	was, is := p.Before.Scenario, p.After.Scenario
+	return was.Text == is.Text && was.Hash == is.Hash
+}
+
 // addInvalid adds a scenario that could not be loaded.
 func (c *branchCheck) addInvalid(ctx context.Context, v *checkout.Version) {
 	if c.flags.format == githubFormat {
@@ -285,7 +296,7 @@ func (c *branchCheck) addFailure(ctx context.Context, s result.BranchScenario, e
 	c.add(s, status)
 }
 
-// add records the outcome of a scenario, given the exit status of its run.
+// add records the outcome of a scenario, given the exit status of the error that it has had, if any.
 func (c *branchCheck) add(s result.BranchScenario, status exitStatus) {
 	c.found.Scenarios = append(c.found.Scenarios, s)
 	c.status = worseStatus(c.status, status)

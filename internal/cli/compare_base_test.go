@@ -2,6 +2,7 @@ package cli
 
 import (
 	"context"
+	"encoding/xml"
 	"errors"
 	"os"
 	"os/exec"
@@ -132,13 +133,18 @@ func TestCompareWithBase(t *testing.T) {
 		"invalid":    {nil, files{app: healthy + "sedes = 1"}, all, 2, `^## Failed: .*invalid.*app.toml:6: sedes`},
 		"no match":   {nil, files{app: ""}, all, 2, `^## Failed: .*no file matches`},
 
-		"missed SLO":       {nil, files{app: missesSLO}, all, 3, `^## Failed: p99 &lt; 1us`},
-		"SLO still missed": {files{app: missesSLO}, nil, all, 3, `^## Still failing: p99`},
-		"inconclusive SLO": {files{app: tiny + inconclusive}, nil, all + " --no-failures", 6, `^## Inconclusive`},
+		"missed SLO":         {nil, files{app: missesSLO}, all, 3, `^## Failed: p99 &lt; 1us`},
+		"SLO still missed":   {files{app: missesSLO}, nil, all, 0, `^## Still failing: .*p99`},
+		"missed on main":     {files{app: missesSLO}, nil, all + " --base none", 3, `^## Failed: .*p99`},
+		"inconclusive SLO":   {files{app: tiny}, files{app: tiny + inconclusive}, all, 6, `^## Inconclusive`},
+		"still inconclusive": {files{app: tiny + inconclusive}, nil, all, 0, `^## Still inconclusive`},
+		"accepted change first": {files{"a.toml": missesSLO, "b.toml": healthy, "c.toml": healthy},
+			files{"b.toml": "# Same.\n" + healthy, "c.toml": slower + "accept = { p50 = '1ms', p99 = '1ms' }"},
+			"*.toml", 0, `^## Passed with 2 accepted changes.*c.toml.*## Passed: .*b.toml[^#]*Not changed: a.toml`},
 		"new strategy misses": {
 			files{app: healthy + "slo = ['p99 < 2ms']\n[strategy.a]\n"},
 			files{app: healthy + "slo = ['p99 < 2ms']\n[strategy.a]\n[strategy.b]\nnetwork.latency = '5ms'"},
-			all, 3, `^## Failed: b misses`},
+			all, 3, `^## Failed: p99[^\n]*with b`},
 		"no base": {nil, files{app: slower}, all + " --base none", 0, `^## Passed\n`},
 		"bad base": {nil, nil, all + " --base=--upload-pack=false",
 			2, `^## Failed: the base commit could not be found.*meets the SLO`},
@@ -159,7 +165,7 @@ func TestCompareWithBase(t *testing.T) {
 		"worst first": {
 			files{"a.toml": healthy, "b.toml": "x", "c.toml": missesSLO, "d.toml": healthy},
 			files{"b.toml": healthy, "d.toml": slower}, "*.toml",
-			3, `^## Failed.*d.toml.*\n## Still failing.*c.toml.*\n## Passed with.*b.toml.*\n## Passed: .*a.toml`},
+			3, `^## Failed.*d.toml.*\n## Passed with.*b.toml[^#]*Not changed: c.toml \(still failing\) and a.toml`},
 
 		"renamed": {nil, files{app: "", "capacity/b.toml": padding + slower}, all,
 			3, regression + `.*renamed from capacity/app.toml`},
@@ -275,7 +281,7 @@ func TestCompareWithBaseSaves(t *testing.T) {
 		data, _ := os.ReadFile(filepath.Join("out", name))
 		return string(data)
 	}
-	contains(t, "junit.xml", saved("a/junit.xml"), "<failure")
+	contains(t, "junit.xml", saved("junit.xml"), `failures="2"`)
 	contains(t, "summary.html", saved("summary.html"), "p99 &lt; 1us", "b.toml:1")
 	checkEndlessBranch(t, "*.toml --out out --duration 20h --max-time 200ms", 130, `stopped`)
 	if saved("summary.md") != printed {
@@ -404,4 +410,30 @@ func TestWarningsOfBranchCanBeAccepted(t *testing.T) {
 	commit(t, files{"b.toml": unrelated})
 	commit(t, files{"b.toml": ""})
 	checkBranch(t, args+" --base HEAD~", 3, `^## Failed: a scenario was deleted.*count as failures`)
+}
+
+// The log, JUnit and the exit status all say what the change did, and not what a run of each file would.
+func TestOutputsAgreeWithVerdict(t *testing.T) {
+	enterBranch(t, files{"missed.toml": missesSLO, "app.toml": healthy})
+	commit(t, files{"app.toml": slower})
+	got := wantStatus(t, exitFailed, "compare --base main *.toml --format github --out ../out")
+	if strings.Contains(got.out, "Passed") || strings.Contains(got.out, "::error file=missed.toml") {
+		t.Errorf("the log contradicts the verdict:\n%s", got.out)
+	}
+	reports, _ := filepath.Glob("../out/*/*.xml")
+	data, _ := os.ReadFile("../out/junit.xml")
+	var junit struct {
+		Cases []struct {
+			Name    string    `xml:"name,attr"`
+			Failure *struct{} `xml:"failure"`
+		} `xml:"testsuite>testcase"`
+	}
+	if err := xml.Unmarshal(data, &junit); err != nil || len(junit.Cases) != 2 || reports != nil {
+		t.Fatalf("got %s and %q: %v", data, reports, err)
+	}
+	for _, c := range junit.Cases {
+		if hasFailed := c.Failure != nil; hasFailed != (c.Name == "app.toml") {
+			t.Errorf("%s: failed is %v", c.Name, hasFailed)
+		}
+	}
 }

@@ -15,10 +15,8 @@ import (
 // Package reports tests how each outcome is worded.
 func wantChanges(t *testing.T, want result.Status, args string) *result.Changes {
 	t.Helper()
-	exit := exitPassed
-	if want == result.StatusFailed {
-		exit = exitFailed
-	}
+	exits := map[result.Status]exitStatus{result.StatusFailed: exitFailed, result.StatusInconclusive: exitInconclusive}
+	exit := exits[want]
 	c := decode[result.Changes](t, wantStatus(t, exit, "compare --format json "+args))
 	if c.Status() != want {
 		t.Errorf("compare %s: status %d, want %d: %+v", args, c.Status(), want, c.Approvals)
@@ -37,6 +35,14 @@ func compareTexts(t *testing.T, want result.Status, before, after, flags string)
 // warningsOf returns the warnings about the scenario, followed by those about its first strategy.
 func warningsOf(c *result.Changes) []result.ChangeWarning {
 	return slices.Concat(c.Warnings, c.Strategies[0].Warnings)
+}
+
+// newlyFailing returns the thresholds that the change makes s miss.
+func newlyFailing(s result.StrategyChanges) (all []*result.Threshold) {
+	for _, m := range s.MissesWith(result.StatusFailed) {
+		all = append(all, m.Threshold)
+	}
+	return all
 }
 
 // metricsThat returns the selected metrics of the first strategy, most serious first.
@@ -83,7 +89,7 @@ func TestCompareAndReport(t *testing.T) {
 	c := wantChanges(t, result.StatusPassed, dir+" "+file) // reads result.json in the directory
 	for _, s := range c.Strategies {
 		isShown := func(m result.MetricChange) bool { return !m.IsNoise() }
-		if len(s.Recoveries) > 0 || slices.ContainsFunc(s.Metrics, isShown) {
+		if s.Question != result.SameQuestion || len(s.Recoveries) > 0 || slices.ContainsFunc(s.Metrics, isShown) {
 			t.Errorf("equal inputs: got %+v, want no failover tests and no changes", s)
 		}
 	}
@@ -104,20 +110,25 @@ func TestCompareAndReport(t *testing.T) {
 	}
 }
 
-// A regression that the seeds cannot confirm neither fails nor passes.
+// A regression that the seeds cannot confirm is reported, but does not block.
 func TestCompareSingleRunsWithOtherSeeds(t *testing.T) {
 	dir := t.TempDir()
 	run := "run " + write(t, dir, "base.toml", backend) + " --format json --seeds 1"
 	before := write(t, dir, "before.json", wantStatus(t, exitPassed, run).out)
 	after := write(t, dir, "after.json", wantStatus(t, exitPassed, run+" --seed 9 --set network.latency=1ms").out)
-	if m := changeOf(t, wantChanges(t, result.StatusInconclusive, before+" "+after), metric.P99); !m.Suspected {
+	if m := changeOf(t, wantChanges(t, result.StatusWarned, before+" "+after), metric.P99); !m.Suspected {
 		t.Errorf("got %+v, want a suspected regression", m)
 	}
 }
 
 func TestCompareWithoutRecovery(t *testing.T) {
-	file := write(t, t.TempDir(), "a.toml", strings.Replace(zoned, "replicas = 1", "replicas = 0", 1))
-	c := wantChanges(t, result.StatusWarned, "--fail-on-warnings --load 0.25 "+file+" "+file)
+	dir, text := t.TempDir(), strings.Replace(zoned, "replicas = 1", "replicas = 0", 1)
+	before := "--fail-on-warnings --load 0.25 " + write(t, dir, "a.toml", text) + " "
+	same := wantChanges(t, result.StatusPassed, before+write(t, dir, "b.toml", "# Same."+text))
+	if len(same.Strategies[0].Recoveries) > 0 {
+		t.Error("the same system is tested through failures")
+	}
+	c := wantChanges(t, result.StatusWarned, before+write(t, dir, "c.toml", "node.maxclients = 9000"+text))
 	if r := recoveryFrom(t, c, result.PrimaryLoss); !r.NeitherRecovers() {
 		t.Errorf("got %+v, want no recovery in either version", r)
 	}
@@ -140,20 +151,25 @@ func TestCompareReportsUnmatchedStrategies(t *testing.T) {
 	renamed := strings.Replace(tiny, "strategy.sharded", "strategy.split", 1)
 	c := compareTexts(t, result.StatusWarned, tiny, renamed, "")
 	want := []result.ChangeWarning{{Kind: result.StrategyRemoved, Subject: "sharded"}}
-	if !slices.Equal(warningsOf(c), want) || !slices.Equal(c.Added, []string{"split"}) {
-		t.Errorf("one renamed: got the warnings %+v, and %q were added", warningsOf(c), c.Added)
+	if !slices.Equal(warningsOf(c), want) || c.Strategies[1].IsCompared {
+		t.Errorf("one renamed: got the warnings %+v", warningsOf(c))
 	}
-	dir := t.TempDir()
 	renamed = strings.Replace(renamed, "strategy.baseline", "strategy.today", 1)
-	got := call("compare", "--no-failures", write(t, dir, "tiny.toml", tiny), write(t, dir, "others.toml", renamed))
-	contains(t, "all renamed", got.err, "(baseline, sharded)", "(today, split) have no strategy in common")
-	if got.status != int(exitUsage) || got.out != "" {
-		t.Errorf("all renamed: exit status %d, printed %q", got.status, got.out)
+	c = compareTexts(t, result.StatusWarned, tiny, renamed, "")
+	if !slices.Equal(warningsOf(c), want) || !c.Strategies[0].IsCompared {
+		t.Errorf("all renamed: got the warnings %+v", warningsOf(c))
 	}
 }
 
+// A saved result cannot be run at the new load.
 func TestCompareWithLowerLoad(t *testing.T) {
-	c := compareTexts(t, result.StatusPassed, tiny, strings.Replace(tiny, `"3k/s"`, `"2k/s"`, 1), "")
+	dir := t.TempDir()
+	saved := write(t, dir, "a.json", call("run", "--format", "json", write(t, dir, "a.toml", tiny)).out)
+	lower := write(t, dir, "b.toml", strings.Replace(tiny, `"3k/s"`, `"2k/s"`, 1))
+	c := wantChanges(t, result.StatusWarned, saved+" "+lower)
+	if w := warningsOf(c); len(w) != 1 || w[0].Kind != result.LoadLowered {
+		t.Errorf("got the warnings %+v, want one about the load", w)
+	}
 	if m := changeOf(t, c, metric.Throughput); m.Verdict != result.FollowsOfferedLoad || m.IsNoise() {
 		t.Errorf("got %+v, want the throughput to follow the load", m)
 	}
@@ -220,7 +236,7 @@ func TestCompareWarnings(t *testing.T) {
 func TestCompareRegressions(t *testing.T) {
 	c := compareBackend(t, result.StatusFailed, "rl:%d", "{rl}:%d")
 	wantSetting(t, c, "workload.limits.keys", `"rl:%d"`, `"{rl}:%d"`)
-	contains(t, "a hash tag", acceptLines(c), `accept."wide-tag {rl}:*" = "5k keys"`)
+	contains(t, "a hash tag", acceptLines(c), `accept."set workload.limits.keys" = "{rl}:%d; wide-tag {rl}:* 5k keys`)
 	if !slices.ContainsFunc(c.Strategies[0].NewFindings, func(d result.Diagnostic) bool {
 		return d.Name(result.TagRef) == "rl" && d.Name(result.SlotRef) == "slot 785" && c.Strategies[0].IsHarmful(d)
 	}) {
@@ -228,7 +244,7 @@ func TestCompareRegressions(t *testing.T) {
 	}
 
 	s := compareBackend(t, result.StatusFailed, `"30us"`, `"600us"`).Strategies[0]
-	if got := s.NewlyFailing; len(got) != 1 || got[0].Quantity.Metric != metric.NodeUtilizationMax {
+	if got := newlyFailing(s); len(got) != 1 || got[0].Quantity.Metric != metric.NodeUtilizationMax {
 		t.Errorf("a slower script: %+v have begun to fail, want the limit on CPU", got)
 	}
 	contains(t, "the reason", s.Reason, "EVALSHA")
@@ -240,7 +256,7 @@ func TestCompareRegressions(t *testing.T) {
 	}
 
 	s = compareBackend(t, result.StatusFailed, "20ms", "20us").Strategies[0]
-	if got := s.NewlyFailing; len(got) != 1 || got[0].Expr != "p99 < 20us" {
+	if got := newlyFailing(s); len(got) != 1 || got[0].Expr != "p99 < 20us" {
 		t.Errorf("a stricter limit: %+v have begun to fail", got)
 	}
 }
@@ -432,7 +448,7 @@ func TestCompareZonesWithStuckClients(t *testing.T) {
 	dir := t.TempDir()
 	stuck := strings.Replace(zoned, `, timeout = "200ms", refresh_interval = "1s"`, "", 1)
 	base := "--cache " + t.TempDir() + " " + write(t, dir, "base.toml", stuck) + " "
-	c := wantChanges(t, result.StatusWarned, base+write(t, dir, "same.toml", stuck))
+	c := wantChanges(t, result.StatusWarned, base+write(t, dir, "same.toml", "node.maxclients = 9000"+stuck))
 	all := c.Strategies[0].Recoveries
 	if i := slices.IndexFunc(all, result.RecoveryChange.NeitherRecovers); c.HasWarnings() || all[i].After.Unserved {
 		t.Errorf("unchanged: got %+v, want stuck clients but no unserved slots or warnings", c)

@@ -83,3 +83,14 @@ func statusForResult(r *result.Result) exitStatus {
 	}
 	return exitPassed
 }
+
+// statusForChange returns the exit status for the outcome of a comparison.
+func statusForChange(s result.Status) exitStatus {
+	switch s {
+	case result.StatusFailed:
+		return exitFailed
+	case result.StatusInconclusive:
+		return exitInconclusive
+	}
+	return exitPassed
+}

@@ -29,6 +29,7 @@ const (
 	resultFile       = "result.json"
 	markdownFile     = "report.md" // embeds the charts
 	htmlFile         = "report.html"
+	junitFile        = "junit.xml"
 	confirmationFile = "confirm.toml" // the plain runs of a capacity answer
 )
 
@@ -49,7 +50,7 @@ func runOutputs(r *result.Result, engine *page.Engine) []output {
 		}},
 		{"series.csv", func(w io.Writer) error { return reports.CSV(w, r) }},
 		{htmlFile, func(w io.Writer) error { return page.Report(w, r, engine) }},
-		{"junit.xml", func(w io.Writer) error { return reports.JUnit(w, r) }},
+		{junitFile, func(w io.Writer) error { return reports.JUnit(w, r) }},
 	}
 }
 
@@ -283,7 +284,9 @@ func (b *batch) saveResult(i int, r *result.Result) error {
 		b.warnIfOutdated(i)
 		return nil
 	}
-	files, err := b.renderOutputs(runOutputs(r, b.engine()), plots.ForResult(r))
+	isOmitted := func(o output) bool { return slices.Contains(b.omitted, o.name) }
+	outputs := slices.DeleteFunc(runOutputs(r, b.engine()), isOmitted)
+	files, err := b.renderOutputs(outputs, plots.ForResult(r))
 	if err != nil {
 		return err
 	}

@@ -317,9 +317,11 @@ func (s *Scenario) agreesWith(other *Scenario, path string) bool {
 	for i := range s.Strategies {
 		a := &s.Strategies[i]
 		j := slices.IndexFunc(other.Strategies, func(b Strategy) bool { return b.Name == a.Name })
-		if len(s.Strategies) == 1 && len(other.Strategies) == 1 {
-			j = 0
-		} else if j < 0 || only != "" && only != a.Name {
+		isRenamed := i == s.Baseline() && j < 0 && s.trees[other.Strategies[other.Baseline()].Name] == nil
+		if isRenamed {
+			j = other.Baseline()
+		}
+		if j < 0 || only != "" && only != a.Name && only != other.Strategies[j].Name {
 			continue
 		}
 		x, y := a.Settings.decoded(path), other.Strategies[j].Settings.decoded(path)

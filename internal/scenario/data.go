@@ -80,6 +80,11 @@ func (s *Settings) recordedKeyspaces(a *Application) (all []result.Keyspace) {
 		k.Payload = float64(w.ValueSize) * float64(max(1, w.Elements))
 		k.TTLs, k.IsFilled, k.LostShare = ttls, recorded.IsFilled, recorded.LostShare
 		k.OneOffShare, k.OneOffRate = recorded.OneOffShare, recorded.OneOffRate*s.LoadFactor()
+		k.Writes = recorded.Writes * s.LoadFactor()
+		if g := recorded.Growth; g.Written > 0 {
+			k.Persistent, k.MaxLength = float64(g.Persistent)/float64(g.Written), g.MaxLength
+			k.Grows = recorded.Type != "" && !g.Trimmed
+		}
 		k.CreationRate = recorded.CreationRate * s.LoadFactor()
 		// Fewer keys may be the sessions of the test's users, who log in far more often than real ones.
 		const mostRequests = 0.5

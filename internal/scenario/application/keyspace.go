@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"hotslot/result"
 	"hotslot/sim"
 	"hotslot/sim/wire"
 	"hotslot/workloads"
@@ -23,6 +24,9 @@ type Keyspace struct {
 	OneOffRate  float64 // the rate of those keys
 
 	CreationRate float64 // of keys that are left to expire; 0 if the test runs out of new ones
+
+	Writes float64 // rate of the distinct keys that are written
+	Growth result.Growth
 
 	IsFilled  bool          // most values that the test misses are then written
 	Reads     float64       // rate of the keys that are looked up
@@ -47,6 +51,7 @@ func (m *Model) Keyspaces() (all []Keyspace) {
 		k.Spec = workloads.Spec{KeyPattern: strings.Repeat("k", len(p.Keys[0].Name)), Count: size.Count,
 			ValueSize: size.ValueSize, Elements: size.Elements, Type: p.collection, Popularity: size.Popularity,
 			Purpose: cmp.Or(size.Purpose, m.Sizes[p.parent].Purpose)}
+		k.Writes, k.Growth = rate(p.Written), p.Growth
 		if p.ttl > 0 {
 			k.TTL = sim.Constant(p.ttl)
 		}

@@ -2,6 +2,7 @@ package gate
 
 import (
 	"cmp"
+	"fmt"
 	"maps"
 	"regexp"
 	"slices"
@@ -20,25 +21,30 @@ type change struct {
 	size      size
 	strategy  string
 	isWarning bool
-	isListed  bool   // see [result.Approval.IsListed]
-	accept    func() // marks the change as accepted
+	isListed  bool                   // see [result.Approval.IsListed]
+	causes    []result.SettingChange // the settings that explain it; nil if something else may
+	remark    string                 // for the reviewer; may be empty
+	accept    func()                 // marks the change as accepted
 }
 
-// FailOnWarnings makes the warnings of c count as failures, and updates the verdict.
-func FailOnWarnings(c *result.Changes) {
-	c.WarningsFail = true
-	decide(c)
-}
-
-// decide applies the approvals in the later scenario to the failures and warnings in c, and sets the verdict. It may be
-// called again after more have been added. Thresholds that are missed cannot be approved.
+// decide applies the approvals in the later scenario to the failures and warnings in c, and sets the verdict.
+// Thresholds that are missed cannot be approved.
+//
+// A change is accepted by its own line, or by a line for each of the settings that cause it. The lines that are
+// offered are whichever are fewer.
 func decide(c *result.Changes) {
-	c.Approvals = slices.DeleteFunc(c.Approvals, func(a result.Approval) bool {
-		return a.State != result.ApprovalGiven
-	})
-	for _, group := range byName(openChanges(c)) {
+	var effects []result.Approval // the missing lines, for which those of causes can stand
+	var causes []change
+	for _, group := range byName(acceptByCauses(c, openChanges(c))) {
 		a := approval(c, group[0])
 		a.IsWarning = !slices.ContainsFunc(group, func(ch change) bool { return !ch.isWarning })
+		isExplained := !slices.ContainsFunc(group, func(ch change) bool { return ch.causes == nil })
+		if a.State == result.ApprovalMissing && isExplained && (!a.IsWarning || c.WarningsFail) {
+			effects = append(effects, a)
+			for _, ch := range group {
+				causes = append(causes, causeChanges(ch)...)
+			}
+		}
 		c.Approvals = append(c.Approvals, a)
 		if a.State == result.ApprovalGiven {
 			for _, ch := range group {
@@ -46,7 +52,7 @@ func decide(c *result.Changes) {
 			}
 		}
 	}
-	c.UnusedApprovals, c.OldApprovals = nil, nil
+	offerCauses(c, effects, causes)
 	for _, name := range slices.Sorted(maps.Keys(c.After.Accept)) {
 		switch {
 		case slices.ContainsFunc(c.Approvals, func(a result.Approval) bool { return a.Name == name }):
@@ -56,9 +62,65 @@ func decide(c *result.Changes) {
 			c.UnusedApprovals = append(c.UnusedApprovals, name)
 		}
 	}
-	c.Verdict = result.Pass
-	if c.Status() == result.StatusFailed {
+	switch c.Status() {
+	case result.StatusFailed:
 		c.Verdict = result.Fail
+	case result.StatusInconclusive:
+		c.Verdict = result.Inconclusive
+	default:
+		c.Verdict = result.Pass
+	}
+}
+
+// causeChanges returns a change for each setting that explains ch. Its size is the setting's new value.
+func causeChanges(ch change) (all []change) {
+	for _, s := range ch.causes {
+		value := text.Clean(cmp.Or(strings.Trim(s.After, `"`), "not set"))
+		all = append(all, change{name: text.Clean("set " + s.Path), size: size{words: value}})
+	}
+	return all
+}
+
+// acceptByCauses accepts the changes whose causes all have a line, and returns the others.
+func acceptByCauses(c *result.Changes, changes []change) (open []change) {
+	for _, ch := range changes {
+		var given []result.Approval
+		for _, cause := range causeChanges(ch) {
+			if a := approval(c, cause); a.State == result.ApprovalGiven {
+				given = append(given, a)
+			}
+		}
+		if given == nil || len(given) < len(ch.causes) {
+			open = append(open, ch)
+			continue
+		}
+		ch.accept()
+		for _, a := range given {
+			if !slices.Contains(c.Approvals, a) {
+				c.Approvals = append(c.Approvals, a)
+			}
+		}
+	}
+	return open
+}
+
+// offerCauses replaces the approvals of some effects with those of their causes, if those are fewer and no setting
+// needs two values. Each line names the first effect, which is what a reviewer is asked to accept.
+func offerCauses(c *result.Changes, effects []result.Approval, causes []change) {
+	var offers []result.Approval
+	for _, cause := range causes {
+		cause.remark = fmt.Sprintf("%s %s, and %d more", effects[0].Name, effects[0].Size, len(effects)-1)
+		a := approval(c, cause)
+		i := slices.IndexFunc(offers, func(other result.Approval) bool { return other.Name == a.Name })
+		if i < 0 {
+			offers = append(offers, a)
+		} else if offers[i] != a {
+			return
+		}
+	}
+	if len(offers) < len(effects) {
+		isReplaced := func(a result.Approval) bool { return slices.Contains(effects, a) }
+		c.Approvals = append(offers, slices.DeleteFunc(c.Approvals, isReplaced)...)
 	}
 }
 
@@ -72,6 +134,9 @@ func isStale(c *result.Changes, name string) bool {
 func approval(c *result.Changes, ch change) result.Approval {
 	a := result.Approval{Name: ch.name, Size: ch.size.String(), IsListed: ch.isListed}
 	value := a.Size
+	if ch.remark != "" {
+		value += remark + ch.remark
+	}
 	if c.Before.Accept[ch.name] == value {
 		// A line that the earlier scenario already has would be stale, so offer one that differs from it.
 		value += remark + "again"
@@ -116,31 +181,51 @@ func byName(changes []change) (groups [][]change) {
 	return groups
 }
 
-// openChanges returns the failures and warnings in c that are not yet accepted.
+// openChanges returns the failures and warnings in c.
 func openChanges(c *result.Changes) (all []change) {
+	isLeftOut := func(s result.StrategyChanges) bool { return !s.IsCompared }
+	compared := slices.DeleteFunc(slices.Clone(c.Strategies), isLeftOut)
 	for i := range c.Strategies {
 		s := &c.Strategies[i]
+		causes := causesOf(s)
 		simulated := slices.Concat(recoveryChanges(s), findingChanges(s), metricChanges(s))
-		if len(c.Strategies) > 1 {
-			for j := range simulated {
+		for j := range simulated {
+			simulated[j].causes = causes
+			if len(compared) > 1 {
 				simulated[j].name += " with " + s.Name
 			}
 		}
-		for _, ch := range slices.Concat(trafficChanges(s), simulated, warningChanges(s.Warnings, s.Metrics)) {
+		for _, ch := range slices.Concat(trafficChanges(s, causes), simulated, warningChanges(s, causes)) {
 			ch.strategy = s.Name
 			all = append(all, ch)
 		}
 	}
-	return append(all, warningChanges(c.Warnings, nil)...)
+	return append(all, warningChanges(&result.StrategyChanges{Warnings: c.Warnings}, nil)...)
 }
 
-func trafficChanges(s *result.StrategyChanges) (all []change) {
+// causesOf returns the settings that explain what the runs of s show, or nil if a recording may explain some of it.
+func causesOf(s *result.StrategyChanges) []result.SettingChange {
+	addsWork := func(p *pair) bool { return p.blame(nil) != nil }
+	if !s.IsCompared || s.OnlyTraffic || slices.ContainsFunc(pairsOf(s.Before.Traffic, s.After.Traffic), addsWork) {
+		return nil
+	}
+	return s.Causes
+}
+
+// trafficChanges returns the changes in the traffic of s. The causes explain only those of declared workloads.
+func trafficChanges(s *result.StrategyChanges, causes []result.SettingChange) (all []change) {
 	for i := range s.Traffic {
-		if t := &s.Traffic[i]; t.Level == result.ChangeFails || t.Level == result.ChangeWarns {
-			all = append(all, change{name: nameOf(t), size: trafficSizes[t.Kind].of(t.Before, t.After),
-				isWarning: t.Level == result.ChangeWarns, isListed: true,
-				accept: func() { t.Level = result.ChangeAccepted }})
+		t := &s.Traffic[i]
+		if t.Level != result.ChangeFails && t.Level != result.ChangeWarns {
+			continue
 		}
+		ch := change{name: nameOf(t), size: trafficSizes[t.Kind].of(t.Before, t.After),
+			isWarning: t.Level == result.ChangeWarns, isListed: true,
+			accept: func() { t.Level = result.ChangeAccepted }}
+		if t.Kind == result.MoreScans || t.Keyspace != nil && !t.Keyspace.IsRecorded {
+			ch.causes = causes
+		}
+		all = append(all, ch)
 	}
 	return all
 }
@@ -258,25 +343,28 @@ func recoveryChanges(s *result.StrategyChanges) (all []change) {
 // durabilities describes the values of [result.Cost.Durability].
 var durabilities = []string{"off", "snapshots only", "appendfsync no", "appendfsync everysec", "appendfsync always"}
 
-// warningChanges returns the warnings that are not yet accepted. An interrupted run cannot be: it has to be repeated.
-func warningChanges(warnings []result.ChangeWarning, metrics []result.MetricChange) (all []change) {
-	for i := range warnings {
-		w := &warnings[i]
-		if w.Accepted || w.Kind == result.RunInterrupted {
+// warningChanges returns the warnings of s. The causes explain only those about the system. An interrupted run cannot
+// be accepted: it has to be repeated.
+func warningChanges(s *result.StrategyChanges, causes []result.SettingChange) (all []change) {
+	for i := range s.Warnings {
+		w := &s.Warnings[i]
+		if w.Kind == result.RunInterrupted {
 			continue
 		}
 		ch := change{name: strings.TrimSpace(string(w.Kind) + " " + w.Subject), isWarning: true,
 			size: warningSizes[w.Kind].of(w.Before, w.After), accept: func() { w.Accepted = true }}
 		switch w.Kind {
 		case result.ZonesDropped, result.MachinesShared, result.FewerAcks, result.GossipOff, result.FailoverOff:
-			ch.name = w.Subject
+			ch.name, ch.causes = w.Subject, causes
+		case result.ReplicasDropped, result.QuorumLost:
+			ch.causes = causes
 		case result.PersistenceWeaker:
+			ch.causes = causes
 			ch.size = size{words: durabilities[min(max(0, int(w.After)), len(durabilities)-1)]}
 		case result.ThresholdLoosened:
 			ch.size = size{words: text.Clean(cmp.Or(w.Replacement, "removed"))}
-		case result.MetricAdded:
-			isSubject := func(m result.MetricChange) bool { return m.Quantity == w.Subject }
-			ch.size = metricSize(&metrics[slices.IndexFunc(metrics, isSubject)])
+		case result.MetricAdded, result.QuestionEasier:
+			ch.size = metricSize(s.MetricOf(w))
 		}
 		all = append(all, ch)
 	}

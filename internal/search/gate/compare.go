@@ -18,77 +18,129 @@ type comparer struct {
 	currencies [2]string // before and after
 }
 
-// Compare returns the changes between two results, matching strategies by name unless each has only one.
+// Options configure a comparison.
+type Options struct {
+	Tolerance    float64 // the allowed regression, such as 0.05 for 5%
+	WarningsFail bool
+	NoFailures   bool // do not test how the versions recover from failures
+}
+
+// Compare returns the changes between two results, each on its own question. See [Judge] for scenarios.
 //
-// If both results have the same seeds, runs are compared in pairs, so that a few seeds
-// are enough to show a difference. If either chose its number of seeds automatically,
-// the intervals account for that. The tolerance is the allowed regression, such
-// as 0.05 for 5%.
-func Compare(before, after *result.Result, tolerance float64) *result.Changes {
-	earlierName := func(name string) string { return name }
-	settings := before.Scenario.Settings
-	if len(before.Strategies) == 1 && len(after.Strategies) == 1 {
-		earlierName = func(string) string { return before.Strategies[0].Name }
-		settings = renameStrategy(settings, before.Strategies[0].Name, after.Strategies[0].Name)
-	}
-	c := &result.Changes{
-		Schema:    result.ChangesSchema,
-		Before:    before.Scenario,
-		After:     after.Scenario,
-		Tolerance: tolerance,
-		Duration:  [2]float64{before.Duration, after.Duration},
-		Warmup:    [2]float64{before.Warmup, after.Warmup},
-		Partial:   before.Partial || after.Partial,
-		Settings:  changedSettings(settings, after.Scenario.Settings),
-	}
-	// Two saved results cannot be aligned, and other names draw other random numbers from the same seeds.
-	paired := slices.Equal(before.Seeds, after.Seeds) && !scenario.OnlyNamesDiffer(settings, after.Scenario.Settings)
-	with := comparer{
-		Method:     compare.Method{Mean: compare.StudentMean, Tolerance: tolerance, Paired: paired},
-		currencies: [2]string{before.Currency, after.Currency},
-	}
-	if before.Auto != nil || after.Auto != nil {
-		with.Mean = compare.AnytimeMean
-	}
-	for i := range before.Strategies {
-		name := before.Strategies[i].Name
-		if !slices.ContainsFunc(after.Strategies, func(s result.Strategy) bool { return earlierName(s.Name) == name }) {
-			c.Removed = append(c.Removed, name)
-		}
-	}
-	for i := range after.Strategies {
-		cur := &after.Strategies[i]
-		old := before.Strategy(earlierName(cur.Name))
-		if old == nil {
-			c.Added = append(c.Added, cur.Name)
-			continue
-		}
-		one := with.strategy(old, cur)
-		compareThresholds(&one, thresholdsOf(before, old.Name), thresholdsOf(after, cur.Name))
-		judgeTraffic(c, &one)
-		dropRepeatedForecasts(&one)
-		one.Warnings = slices.Concat(lostSafeguards(&one, after.Model), incomparableMetrics(one.Metrics), one.Warnings)
-		c.Strategies = append(c.Strategies, one)
-	}
-	c.Warnings = scenarioWarnings(c)
+// If both results have the same seeds, runs are compared in pairs, so that a few seeds are enough to show a
+// difference. If either chose its number of seeds automatically, the intervals account for that.
+func Compare(before, after *result.Result, o Options) *result.Changes {
+	c := compareResults(before, after, o, nil)
 	decide(c)
 	return c
 }
 
-// strategy compares the findings and the metrics of one strategy.
-func (k *comparer) strategy(old, cur *result.Strategy) result.StrategyChanges {
-	c := result.StrategyChanges{Name: cur.Name, Before: old, After: cur, Offered: [2]float64{old.Offered, cur.Offered},
-		NewFindings: k.findingsWithout(cur, old), ResolvedFindings: k.findingsWithout(old, cur)}
+// A match holds both versions of a strategy. The earlier one is nil if the strategy is new.
+type match struct {
+	was, is    *result.Strategy
+	isCompared bool // see [result.StrategyChanges.IsCompared]
+}
+
+// matchStrategies returns a match for each later strategy. The baselines stand for production, so they are matched
+// whatever their names. The others are matched by name.
+func matchStrategies(before, after *result.Result) (all []match) {
+	for i := range after.Strategies {
+		is := &after.Strategies[i]
+		was := before.Strategy(is.Name)
+		if i == after.Baseline {
+			was = &before.Strategies[before.Baseline]
+		}
+		isWhatIf := was != nil && was.Expect != result.ExpectPass && is.Expect != result.ExpectPass &&
+			was != &before.Strategies[before.Baseline]
+		all = append(all, match{was, is, was != nil && !isWhatIf})
+	}
+	return all
+}
+
+// compareResults is like [Compare], but applies no approvals. If both versions are scenarios, retests has an entry
+// for each later strategy that is compared.
+func compareResults(before, after *result.Result, o Options, retests map[string]retest) *result.Changes {
+	earlier, later := before.Scenario.Settings, after.Scenario.Settings
+	renamed := map[string]string{}
+	was, is := before.Strategies[before.Baseline].Name, after.Strategies[after.Baseline].Name
+	if before.Strategy(is) == nil && after.Strategy(was) == nil {
+		earlier, renamed[was] = renameStrategy(earlier, was, is), is
+	}
+	c := &result.Changes{
+		Schema:       result.ChangesSchema,
+		Before:       before.Scenario,
+		After:        after.Scenario,
+		Tolerance:    o.Tolerance,
+		WarningsFail: o.WarningsFail,
+		Partial:      before.Partial || after.Partial,
+		Settings:     changedSettings(earlier, later),
+	}
+	// Two saved results cannot be aligned, and other names draw other random numbers from the same seeds.
+	paired := slices.Equal(before.Seeds, after.Seeds) && !scenario.OnlyNamesDiffer(earlier, later)
+	k := comparer{
+		Method:     compare.Method{Mean: compare.StudentMean, Tolerance: o.Tolerance, Paired: paired},
+		currencies: [2]string{before.Currency, after.Currency},
+	}
+	if before.Auto != nil || after.Auto != nil {
+		k.Mean = compare.AnytimeMean
+	}
+	for _, m := range matchStrategies(before, after) {
+		was, is := limitsOf(before, m.was), limitsOf(after, m.is)
+		s := result.StrategyChanges{Name: m.is.Name, After: m.is, Misses: k.misses(was, is), IsCompared: m.isCompared}
+		if m.isCompared {
+			s.Causes = changedSettings(
+				settingsOf(earlier, cmp.Or(renamed[m.was.Name], m.was.Name)), settingsOf(later, m.is.Name))
+			k.compareSystems(&s, m.was, retests)
+			s.Warnings = slices.Concat(
+				lostSafeguards(&s, after.Model), incomparableMetrics(s.Metrics), questionWarnings(&s, m.was))
+		}
+		s.Warnings = append(s.Warnings, loosened(was.thresholds, is.thresholds)...)
+		c.Strategies = append(c.Strategies, s)
+	}
+	if c.Partial {
+		c.Warnings = append(c.Warnings, result.ChangeWarning{Kind: result.RunInterrupted})
+	}
+	for i, s := range before.Strategies {
+		if i != before.Baseline && after.Strategy(s.Name) == nil {
+			c.Warnings = append(c.Warnings, result.ChangeWarning{Kind: result.StrategyRemoved, Subject: s.Name})
+		}
+	}
+	return c
+}
+
+// compareSystems adds the findings, the metrics and the traffic of a strategy to s. Its earlier version has the outcome
+// own on its own question.
+func (k *comparer) compareSystems(s *result.StrategyChanges, own *result.Strategy, retests map[string]retest) {
+	r, isKnown := retests[s.Name]
+	s.Before = cmp.Or(r.outcome, own)
+	switch {
+	case isKnown && !r.isChanged, !isKnown && !own.Question.Differs(s.After.Question):
+		s.Question = result.SameQuestion
+	case r.outcome == nil:
+		s.Question = result.OwnQuestions
+	default:
+		s.Question, s.Effects = result.SharedQuestion, k.metrics(own, s.Before)
+		s.Causes = slices.DeleteFunc(s.Causes, func(c result.SettingChange) bool { return isSetBy(r.variant, c) })
+	}
+	s.Offered = [2]float64{s.Before.Offered, s.After.Offered}
+	s.NewFindings, s.ResolvedFindings = k.findingsWithout(s.After, s.Before), k.findingsWithout(s.Before, s.After)
+	s.Metrics = k.metrics(s.Before, s.After)
+	judgeTraffic(s, &own.Data)
+	dropRepeatedForecasts(s)
+}
+
+// metrics compares the metrics that either outcome has.
+func (k *comparer) metrics(old, cur *result.Strategy) (all []result.MetricChange) {
 	for _, q := range result.ComparedQuantities(cur.Workloads) {
 		m := k.metric(q, old.SeedValues(q.Key()), cur.SeedValues(q.Key()))
 		if q.Topic == metric.AboutThroughput && m.Verdict != result.IsUnclear && followsLoad(old, cur) {
 			m.Verdict, m.WithinTolerance = result.FollowsOfferedLoad, true
 		}
 		if m.Before.N+m.After.N > 0 {
-			c.Metrics = append(c.Metrics, m)
+			all = append(all, m)
 		}
 	}
-	return c
+	return all
 }
 
 // followsLoad reports whether throughput changed only because the offered load did, and

@@ -24,6 +24,9 @@ rate  = "9k/s"
 mix   = { get = 0.8, set = 0.2 }
 `
 
+// standard has the default tolerance.
+var standard = Options{Tolerance: 0.05}
+
 func parse(t testing.TB, text string) *scenario.Scenario {
 	t.Helper()
 	s, err := scenario.Parse("test.toml", []byte(text), scenario.Options{})
@@ -77,7 +80,7 @@ func TestCompareIgnoresKeyOnQuieterNode(t *testing.T) {
 	if isHot(before) || !isHot(after) {
 		t.Fatal("the key must stand out only with replica reads")
 	}
-	for _, f := range Compare(before, after, 0.05).Strategies[0].NewFindings {
+	for _, f := range Compare(before, after, standard).Strategies[0].NewFindings {
 		if f.Rule == rule.HotKey {
 			t.Errorf("new finding: %s", f.Message)
 		}
@@ -86,21 +89,21 @@ func TestCompareIgnoresKeyOnQuieterNode(t *testing.T) {
 
 func TestCompareReportsNewFindings(t *testing.T) {
 	before := run(t, parse(t, sessions))
-	if c := Compare(before, run(t, parse(t, sessions)), 0); c.Verdict != result.Pass ||
+	if c := Compare(before, run(t, parse(t, sessions)), Options{}); c.Verdict != result.Pass ||
 		changeIn(c, "p99").Verdict != result.IsSame {
 		t.Errorf("equal inputs differ: %+v", c)
 	}
 	wide := run(t, parse(t, strings.Replace(sessions, "session:%d", "{session}:%d", 1)))
-	c := Compare(before, wide, 0.05)
+	c := Compare(before, wide, standard)
 	got, p99 := c.Strategies[0], changeIn(c, "p99")
 	if n := got.NewFindings; c.Verdict != result.Fail || len(n) != 1 || n[0].Subjects[0].Name != "slot 14721" {
 		t.Errorf("all keys in one slot: %s, new %+v", c.Verdict, n)
 	}
 	before.Auto = new(result.AutoSeeds) // widens the intervals
-	if c := Compare(before, wide, 0.05); !(changeIn(c, "p99").After.High > p99.After.High) {
+	if c := Compare(before, wide, standard); !(changeIn(c, "p99").After.High > p99.After.High) {
 		t.Errorf("automatic seeds did not widen the interval: %+v", changeIn(c, "p99"))
 	}
-	if c := Compare(wide, before, 0.05); c.Verdict != result.Pass || len(c.Strategies[0].ResolvedFindings) != 1 {
+	if c := Compare(wide, before, standard); c.Verdict != result.Pass || len(c.Strategies[0].ResolvedFindings) != 1 {
 		t.Errorf("and back: %s, %+v", c.Verdict, c.Strategies[0].ResolvedFindings)
 	}
 }
@@ -131,7 +134,7 @@ func TestCompareSeedBySeed(t *testing.T) {
 		{"no longer measured", "cost", values{100}, nil, 1, result.IsUnknown, true},
 	} {
 		was, is := resultWith(test.metric, 1, test.was...), resultWith(test.metric, test.firstSeed, test.is...)
-		got := changeIn(Compare(was, is, 0.05), test.metric)
+		got := changeIn(Compare(was, is, standard), test.metric)
 		if got.Verdict != test.want || got.WithinTolerance != test.allowed {
 			t.Errorf("%s: got %+v", test.name, got)
 		}
@@ -144,7 +147,7 @@ func TestCompareSeedBySeed(t *testing.T) {
 func TestCompareOtherCurrency(t *testing.T) {
 	was, is := resultWith("cost", 1, 100), resultWith("cost", 1, 15_000)
 	was.Currency, is.Currency = "$", "JPY"
-	if got := changeIn(Compare(was, is, 0.05), "cost"); got.Verdict != result.IsUnknown {
+	if got := changeIn(Compare(was, is, standard), "cost"); got.Verdict != result.IsUnknown {
 		t.Errorf("got %+v", got)
 	}
 }
@@ -188,7 +191,7 @@ func TestCompareOtherLoads(t *testing.T) {
 		{"more is carried", of(400, 300, 1), of(500, 500, 0.7), result.IsBetter, result.Pass},
 		{"a node is busier than before", of(300, 300, 0.5), of(300, 300, 0.92, busy), result.IsSame, result.Fail},
 	} {
-		c := Compare(test.was, test.is, 0.05)
+		c := Compare(test.was, test.is, standard)
 		if got := c.Strategies[0].Metrics[0].Verdict; got != test.throughput || c.Verdict != test.verdict {
 			t.Errorf("%s: throughput is %s, and all %s; new: %v",
 				test.name, got, c.Verdict, c.Strategies[0].NewFindings)
@@ -216,32 +219,36 @@ func TestCompareOutages(t *testing.T) {
 		Weight:   0.05,
 	},
 		result.Diagnostic{Rule: rule.Unanswered})
-	if c := Compare(down, replaced, 0.05); c.Verdict != result.Pass {
+	if c := Compare(down, replaced, standard); c.Verdict != result.Pass {
 		t.Errorf("after a shard that stays down: %+v", c)
 	}
-	if c := Compare(of(0), replaced, 0.05); c.Verdict != result.Fail {
+	if c := Compare(of(0), replaced, standard); c.Verdict != result.Fail {
 		t.Errorf("after no fault: %+v", c)
 	}
 }
 
-// A stated objective fails a comparison as soon as it is missed, and a default only if each of several seeds misses it.
+// With other seeds, a default objective fails a comparison only if each of several seeds misses it.
 func TestNewlyMissedObjectives(t *testing.T) {
 	for _, test := range []struct {
-		isDefault     bool
-		failed, seeds int
-		want          int
+		isDefault, isPaired bool
+		failed, seeds       int
+		want                int
 	}{
-		{false, 1, 1, 1}, {false, 1, 3, 1}, {true, 1, 1, 0}, {true, 2, 3, 0}, {true, 3, 3, 1},
+		{false, false, 1, 1, 1}, {false, false, 1, 3, 1},
+		{true, false, 1, 1, 0}, {true, false, 2, 3, 0}, {true, false, 3, 3, 1},
+		{true, true, 1, 1, 1},
 	} {
 		var before result.Threshold
 		before.Expr, before.IsDefault = "overloaded == 0", test.isDefault
 		before.Verdict, before.N = result.Pass, test.seeds
 		after := before
 		after.Verdict, after.FailedSeeds = result.Fail, test.failed
-		var c result.StrategyChanges
-		compareThresholds(&c, []result.Threshold{before}, []result.Threshold{after})
-		if len(c.NewlyFailing) != test.want {
-			t.Errorf("%+v: %d objectives fail", test, len(c.NewlyFailing))
+		var k comparer
+		k.Paired = test.isPaired
+		outcome := &result.Strategy{}
+		got := k.misses(limits{outcome, []result.Threshold{before}}, limits{outcome, []result.Threshold{after}})
+		if len(got) != test.want {
+			t.Errorf("%+v: %d objectives fail", test, len(got))
 		}
 	}
 }

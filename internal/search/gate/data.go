@@ -26,34 +26,39 @@ func (k keyspacePair) change(kind result.TrafficChangeKind, fails bool, before, 
 
 // dataChanges returns the changes that take longer to show than a run lasts, whether a recording or the scenario
 // causes them. The known changes are those that the recordings show directly.
-func dataChanges(was, is *result.Data, applications []*pair, known []result.TrafficChange,
+//
+// The earlier data is given for its own question and for the later one. The memory is a limit like those of the SLO,
+// so a higher load must not outgrow it either.
+func dataChanges(own, was, is *result.Data, applications []*pair, known []result.TrafficChange,
 ) (all []result.TrafficChange) {
 	pairs := matchKeyspaces(was.Keyspaces, is.Keyspaces, applications)
-	for i, k := range pairs {
-		pairs[i] = k.withOneOffKeys().withSameSizeClass()
-		if !k.is.IsRecorded && !k.was.IsRecorded {
-			all = slices.Concat(all, k.lostTTL(is.Policy), k.lostTrim())
+	// add adds the changes to some keys, unless a change of the given kinds says more about them.
+	add := func(changes []result.TrafficChange, explanations ...result.TrafficChangeKind) {
+		for _, c := range changes {
+			explains := func(other result.TrafficChange) bool {
+				return fails(other) && other.Pattern == c.Pattern && slices.Contains(explanations, other.Kind)
+			}
+			if !slices.ContainsFunc(slices.Concat(known, all), explains) {
+				all = append(all, c)
+			}
 		}
-	}
-	for _, k := range caches(was.Keyspaces, pairs) {
-		all = append(all, k.lostHits(k.hasMoreUsers(pairs, applications))...)
-	}
-	if was.Keyspaces != nil { // A result from an earlier version of the simulator has none.
-		all = slices.Concat(all, memoryChanges(was, is, pairs), addedScans(was.Scans, is.Scans))
 	}
 	for _, k := range pairs {
-		isExplained := slices.ContainsFunc(slices.Concat(known, all), func(c result.TrafficChange) bool {
-			return fails(c) && c.Pattern == k.is.Pattern && slices.Contains(effectsOfTTL, c.Kind)
-		})
-		if !isExplained {
-			all = append(all, k.changedTTL(is)...)
-		}
+		add(k.lostTTL(is.Policy), result.KeysLeak)
+		add(k.lostTrim(), result.ElementsLeak)
+	}
+	for _, k := range caches(was.Keyspaces, pairs) {
+		add(k.lostHits(k.hasMoreUsers(pairs, applications)))
+	}
+	if was.Keyspaces != nil { // A result from an earlier version of the simulator has none.
+		add(memoryChanges(own, is, matchKeyspaces(own.Keyspaces, is.Keyspaces, applications)))
+		add(moreCalls(result.MoreScans, was.Scans, is.Scans))
+	}
+	for _, k := range pairs {
+		add(k.changedTTL(is), result.KeysLeak, result.TTLChanged, result.LostHits, result.OutOfMemory)
 	}
 	return all
 }
-
-// effectsOfTTL lists the failures that say more than a warning about the TTL would.
-var effectsOfTTL = []result.TrafficChangeKind{result.KeysLeak, result.TTLChanged, result.LostHits, result.OutOfMemory}
 
 // matchKeyspaces returns a pair for each later keyspace. Those of ordinary workloads are matched by the closest
 // likeness, so that neither their order nor their names matter.
@@ -91,6 +96,9 @@ func matchKeyspaces(before, after []result.Keyspace, applications []*pair) []key
 				free = slices.Delete(free, j, j+1)
 			}
 		}
+	}
+	for i, k := range pairs {
+		pairs[i] = k.withOneOffKeys().withSameSizeClass()
 	}
 	return pairs
 }
@@ -189,22 +197,23 @@ func (k keyspacePair) lostHits(hasMoreUsers bool) []result.TrafficChange {
 	return []result.TrafficChange{c}
 }
 
-// lostTTL reports the keys of ordinary workloads that no longer expire. It is the counterpart of [pair.expiry].
+// lostTTL reports keys that no longer expire. If they are deleted instead, it only warns.
 func (k keyspacePair) lostTTL(policy string) []result.TrafficChange {
 	const minShare = 0.25
+	persistent := k.is.Persistent - k.was.Persistent
+	isGone := k.is.TTL == 0 && k.is.Writes > 0
 	lostWriter := k.was.Writes > 0 && k.is.Writes == 0 // The TTL has left the scenario with its workload.
-	if k.was.TTL == 0 || k.is.Persistent-k.was.Persistent < minShare || lostWriter {
+	if k.was.TTL == 0 || persistent < minShare && !isGone || lostWriter {
 		return nil
 	}
-	c := k.change(result.TTLChanged, true, k.was.TTL, 0)
+	c := k.change(result.TTLChanged, persistent > 0, k.was.TTL, 0)
 	if k.was.IsEvictable && !k.is.IsEvictable {
 		c.Subject = policy
 	}
 	return []result.TrafficChange{c}
 }
 
-// lostTrim reports the collections of ordinary workloads whose limit is gone or has doubled. It is the counterpart
-// of [pair.trimming].
+// lostTrim reports collections whose limit is gone or has doubled.
 func (k keyspacePair) lostTrim() []result.TrafficChange {
 	before, after := float64(k.was.MaxLength), float64(k.is.MaxLength)
 	if before == 0 || !k.is.Grows && after < 2*before {
@@ -252,14 +261,15 @@ func ttlsWithout(k, other result.Keyspace) []float64 {
 	return left
 }
 
-// addedScans reports KEYS and SCAN in ordinary workloads. It is the counterpart of [pair.keyless].
-func addedScans(was, is map[string]float64) (all []result.TrafficChange) {
-	keys := wire.KEYS.String()
+// moreCalls reports the commands without keys that are new or much more frequent, given their rates. A SCAN fails,
+// because production has far more keys to iterate over than a run or a test. If it replaces KEYS, which is the usual
+// fix, it only warns.
+func moreCalls(kind result.TrafficChangeKind, was, is map[string]float64) (all []result.TrafficChange) {
+	keys, scan := wire.KEYS.String(), wire.SCAN.String()
 	for _, name := range slices.Sorted(maps.Keys(is)) {
 		if is[name] > maxGrowth*was[name] {
-			// A SCAN that replaces KEYS is the usual fix, so it only warns.
-			all = append(all, result.TrafficChange{Kind: result.MoreScans, Command: name, Before: was[name],
-				After: is[name], Level: failsIf(name == keys || is[keys] >= was[keys])})
+			all = append(all, result.TrafficChange{Kind: kind, Command: name, Before: was[name], After: is[name],
+				Level: failsIf(name == keys || name == scan && is[keys] >= was[keys])})
 		}
 	}
 	return all

@@ -118,11 +118,12 @@ func startup(entries string) []string {
 func checkEffect(t *testing.T, from source, before, after *scenario.Scenario, failure string, want expectation) {
 	t.Helper()
 	was, is := from(t, before, after)
-	c := Compare(was, is, 0.05)
+	c := Compare(was, is, standard)
 	names, lines := missing(c)
 	isRight := c.Verdict == result.Pass
 	if failure != "" {
-		isRight = c.Verdict == result.Fail && slices.Contains(strings.Split(names, ";"), failure)
+		leadsCause := strings.Contains(lines, "; "+failure+" ") // The line of a setting names its first effect.
+		isRight = c.Verdict == result.Fail && (slices.Contains(strings.Split(names, ";"), failure) || leadsCause)
 	}
 	if !isRight {
 		t.Fatalf("got the failures %q, want %q, in %s", names, failure, describe(c))
@@ -131,7 +132,7 @@ func checkEffect(t *testing.T, from source, before, after *scenario.Scenario, fa
 		t.Fatalf("the expected outcome is missing from %s", describe(c))
 	}
 	if failure != "" && want != nil {
-		if names, _ := missing(Compare(was, accepting(t, is, lines), 0.05)); names != "" {
+		if names, _ := missing(Compare(was, accepting(t, is, lines), standard)); names != "" {
 			t.Errorf("%s remain after accepting\n%s", names, lines)
 		}
 	}
@@ -272,8 +273,8 @@ func TestAcceptedFailureExcusesNoLoad(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			v.each, v.edits = reads, busy
 			was, is := simulated(t, before, v.parse(t, ""))
-			_, lines := missing(Compare(was, is, 0.05))
-			c := Compare(was, accepting(t, is, lines), 0.05)
+			_, lines := missing(Compare(was, is, standard))
+			c := Compare(was, accepting(t, is, lines), standard)
 			if c.Verdict != result.Pass || strings.Count(lines, "\n") != 1 {
 				t.Errorf("without more load, after accepting\n%s%s", lines, describe(c))
 			}
@@ -902,8 +903,9 @@ func TestFullMemoryIsReportedOnce(t *testing.T) {
 	roomy := strings.NewReplacer("50ms", "300ms", "5000", "1_000_000\nprefill = 0\nvalue_size = 5000").Replace(tokens)
 	c := judge(t, parse(t, strings.ReplaceAll(roomy, "1m", "1s")), parse(t, roomy))
 	isForecast := func(d result.Diagnostic) bool { return d.Rule == rule.OutOfMemory }
-	if names, _ := missing(c); !slices.ContainsFunc(c.Strategies[0].After.Diagnostics, isForecast) ||
-		!strings.Contains(names, "memory token:*") || strings.Contains(names, "out-of-memory") {
-		t.Errorf("got the failures %q in:\n%s", names, describe(c))
+	s := c.Strategies[0]
+	if !slices.ContainsFunc(s.After.Diagnostics, isForecast) || slices.ContainsFunc(s.NewFindings, isForecast) ||
+		!outgrows(result.Keyspace{Pattern: "token:%d"})(c) {
+		t.Errorf("got the findings %+v in:\n%s", s.NewFindings, describe(c))
 	}
 }

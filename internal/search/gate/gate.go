@@ -1,7 +1,8 @@
 // Package gate decides whether a change to an application or to its cluster may be merged.
 //
-// [Align] prepares two versions of a scenario for a fair comparison, [Compare] judges their results, and
-// [AddRecoveries] also tests how they recover from failures.
+// [Align] prepares two versions of a scenario for a fair comparison, and [Judge] judges their results. It runs both
+// systems on the later question, and tests how they recover from failures. A change to the question, such as a higher
+// forecast or a new fault, is judged by the SLO alone; see package diff. [Compare] needs only the results.
 //
 // A change to the settings is judged by every simulated metric. A change to an application is judged by what its
 // recordings show, by the resources that it uses, and by the SLO. Metrics per operation cannot judge it, because
@@ -10,6 +11,7 @@ package gate
 
 import (
 	"context"
+	"fmt"
 	"slices"
 	"strings"
 
@@ -67,29 +69,49 @@ func Align(scenarios [2]*scenario.Scenario, saved [2]*result.Result) (_ [2]*scen
 	return scenarios, err
 }
 
-// AddRecoveries compares how each strategy in c recovers from failures, and updates the verdict. It skips a strategy
-// in which only the traffic changed, and one whose traffic fails in a way that a run shows, because a command such as
-// KEYS overloads even these light runs. The scenarios are the results of [Align]. Errors are those of
-// [lab.Lab.CompareRecoveries].
-func AddRecoveries(ctx context.Context, l *lab.Lab, c *result.Changes, scenarios [2]*scenario.Scenario) error {
+// Judge is like [Compare] for the results of two scenarios that [Align] has returned, but simulates what else a fair
+// comparison needs. If either scenario is nil, it simulates nothing. Errors are those of [lab.Lab.Run].
+func Judge(ctx context.Context, l *lab.Lab, scenarios [2]*scenario.Scenario, results [2]*result.Result, o Options,
+) (*result.Changes, error) {
+	if slices.Contains(scenarios[:], nil) {
+		return Compare(results[0], results[1], o), nil
+	}
+	retests := map[string]retest{}
+	for _, m := range matchStrategies(results[0], results[1]) {
+		if !m.isCompared {
+			continue
+		}
+		r, err := runRetest(ctx, l, scenarios, m, results[1].Seeds)
+		if err != nil {
+			return nil, err
+		}
+		retests[m.is.Name] = r
+	}
+	c := compareResults(results[0], results[1], o, retests)
 	for i := range c.Strategies {
 		s := &c.Strategies[i]
-		if s.OnlyTraffic || slices.ContainsFunc(s.Traffic, failsInRun) || s.After.NoOperations() {
+		if o.NoFailures || !needsFailureTest(s) {
 			continue
 		}
 		changes, err := l.CompareRecoveries(ctx, [2]lab.Version{
-			{Scenario: scenarios[0], Variant: scenario.Variant{Base: s.Before.Name}},
+			{Scenario: scenarios[0], Variant: retests[s.Name].variant},
 			{Scenario: scenarios[1], Variant: scenario.Variant{Base: s.Name}},
 		}, c.Tolerance)
 		if err != nil {
-			return err
+			return nil, fmt.Errorf("testing failures, which --no-failures skips: %w", err)
 		}
 		s.Recoveries = slices.DeleteFunc(slices.Clone(changes), func(r result.RecoveryChange) bool {
 			return r.Loss == result.HostLoss && !isNews(r, changes)
 		})
 	}
 	decide(c)
-	return nil
+	return c, nil
+}
+
+// needsFailureTest reports whether the settings of the system have changed, apart from its traffic. Traffic that fails
+// in a way that a run shows rules the test out, because a command such as KEYS overloads even its light runs.
+func needsFailureTest(s *result.StrategyChanges) bool {
+	return len(s.Causes) > 0 && !s.OnlyTraffic && !slices.ContainsFunc(s.Traffic, failsInRun) && !s.After.NoOperations()
 }
 
 // isNews reports whether r shows a regression that none of the other changes shows as well. A silent host is the loss
@@ -111,13 +133,13 @@ func failsInRun(c result.TrafficChange) bool { return fails(c) && c.IsSimulated(
 var symptoms = []metric.ID{metric.ErrorsRate, metric.P99}
 
 // judgeTraffic adds the changes in the recordings and in the data to s, whose metrics and thresholds
-// have been compared.
-func judgeTraffic(c *result.Changes, s *result.StrategyChanges) {
+// have been compared. The earlier version has ownData on its own question.
+func judgeTraffic(s *result.StrategyChanges, ownData *result.Data) {
 	pairs := pairsOf(s.Before.Traffic, s.After.Traffic)
 	for _, p := range pairs {
 		s.Traffic = append(s.Traffic, p.changes()...)
 	}
-	s.Traffic = append(s.Traffic, dataChanges(&s.Before.Data, &s.After.Data, pairs, s.Traffic)...)
+	s.Traffic = append(s.Traffic, dataChanges(ownData, &s.Before.Data, &s.After.Data, pairs, s.Traffic)...)
 	batches := slices.ContainsFunc(s.Traffic, func(t result.TrafficChange) bool {
 		return t.Kind == result.RoundTrips && t.After < t.Before
 	})
@@ -127,7 +149,7 @@ func judgeTraffic(c *result.Changes, s *result.StrategyChanges) {
 		}
 		return !slices.ContainsFunc(pairs, func(p *pair) bool { return p.describesTest(setting.Path) })
 	}
-	s.OnlyTraffic = pairs != nil && !slices.ContainsFunc(c.Settings, isOtherSetting)
+	s.OnlyTraffic = pairs != nil && !slices.ContainsFunc(s.Causes, isOtherSetting)
 	if s.OnlyTraffic {
 		attributeEffects(s, pairs)
 	}
@@ -144,7 +166,7 @@ func attributeEffects(s *result.StrategyChanges, pairs []*pair) {
 	regresses := func(m result.MetricChange) bool { return m.IsResource && !m.WithinTolerance }
 	isHarmed := slices.ContainsFunc(s.Metrics, regresses) || slices.ContainsFunc(s.NewFindings, s.IsHarmful)
 	hasCause := slices.ContainsFunc(s.Traffic, failsInRun)
-	if isHarmed || s.NewlyFailing != nil {
+	if isHarmed || len(s.MissesWith(result.StatusFailed)) > 0 {
 		for _, p := range pairs {
 			causes := p.blame(s.Traffic)
 			s.Traffic = append(s.Traffic, causes...)

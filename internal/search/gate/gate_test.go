@@ -55,7 +55,7 @@ func judge(t testing.TB, before, after *scenario.Scenario) *result.Changes {
 func judgeWith(t testing.TB, from source, before, after *scenario.Scenario) *result.Changes {
 	t.Helper()
 	was, is := from(t, before, after)
-	return Compare(was, is, 0.05)
+	return Compare(was, is, standard)
 }
 
 // A source returns the results to compare for two versions of a scenario.
@@ -79,7 +79,8 @@ func aligned(t testing.TB, before, after *scenario.Scenario) (was, is *result.Re
 func asWritten(_ testing.TB, before, after *scenario.Scenario) (was, is *result.Result) {
 	describe := func(s *scenario.Scenario) *result.Result {
 		settings := &s.Strategies[0].Settings
-		r := &result.Result{Strategies: []result.Strategy{{Traffic: settings.Traffic(), Data: settings.Data()}}}
+		r := &result.Result{Strategies: []result.Strategy{{Traffic: settings.Traffic(), Data: settings.Data(),
+			Question: settings.Question()}}}
 		r.Scenario, r.Model = experiment.Describe(s, settings)
 		return r
 	}
@@ -148,7 +149,7 @@ func TestHarmfulTraffic(t *testing.T) {
 			text := strings.Replace(application, "[workload", "strategy.now.expect = 'any'\n[workload", 1)
 			before, after := recorded(t, text, common+test.before, 40), recorded(t, text, common+test.after, 40)
 			was, is := simulated(t, before, after)
-			c := Compare(was, is, 0.05)
+			c := Compare(was, is, standard)
 			names, lines := missing(c)
 			if c.Verdict != result.Fail || names != test.want {
 				t.Fatalf("%s with the failures %q", c.Verdict, names)
@@ -158,7 +159,7 @@ func TestHarmfulTraffic(t *testing.T) {
 					t.Errorf("%s is shown as better", m.Label)
 				}
 			}
-			if c := Compare(was, accepting(t, is, lines), 0.05); c.Verdict != result.Pass {
+			if c := Compare(was, accepting(t, is, lines), standard); c.Verdict != result.Pass {
 				t.Errorf("accepted: %+v", c.Approvals)
 			}
 			if c := judge(t, after, before); c.Verdict != result.Pass {
@@ -243,12 +244,20 @@ func TestApprovedSetting(t *testing.T) {
 		return run(t, parse(t, lines+"network.latency = '"+latency+"'"+sessions))
 	}
 	before := run(t, parse(t, sessions))
-	_, lines := missing(Compare(before, slower("300us", ""), 0.05))
+	_, lines := missing(Compare(before, slower("300us", ""), standard))
 	for latency, want := range map[string]result.Verdict{"300us": result.Pass, "350us": result.Fail} {
-		c := Compare(before, slower(latency, lines), 0.05)
-		if c.Verdict != want || !strings.Contains(lines, "accept.p99 = ") {
+		c := Compare(before, slower(latency, lines), standard)
+		if c.Verdict != want || strings.Count(lines, "\n") != 1 {
 			t.Errorf("%s with\n%s: %s", latency, lines, c.Verdict)
 		}
+	}
+	// The line covers no effects once another setting may have a part in them.
+	if c := Compare(before, slower("300us", lines+"node.costs.speed = 0.1\n"), standard); c.Verdict != result.Fail {
+		t.Errorf("with another change: %s", c.Verdict)
+	}
+	byEffects := slower("300us", "accept = { p99 = '1ms', p50 = '1ms' }\n")
+	if c := Compare(before, byEffects, standard); c.Verdict != result.Pass {
+		t.Errorf("with a line for each effect: %+v", c.Approvals)
 	}
 }
 
@@ -264,8 +273,9 @@ func BenchmarkComparison(b *testing.B) {
 			for b.Loop() {
 				before := recorded(b, string(shop), rows, 150)
 				after := recorded(b, setting+string(shop), strings.Replace(rows, "1800", "2000", 1), 150)
-				err := AddRecoveries(b.Context(), lab.New(lab.Options{}), judge(b, before, after),
-					[2]*scenario.Scenario{before, after})
+				was, is := simulated(b, before, after)
+				_, err := Judge(b.Context(), lab.New(lab.Options{}), align(b, before, after),
+					[2]*result.Result{was, is}, standard)
 				if err != nil {
 					b.Fatal(err)
 				}

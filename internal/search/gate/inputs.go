@@ -4,7 +4,8 @@ import (
 	"slices"
 	"strings"
 
-	"hotslot/internal/scenario/threshold"
+	"hotslot/internal/patch"
+	"hotslot/internal/scenario"
 	"hotslot/result"
 )
 
@@ -43,56 +44,32 @@ func renameStrategy(settings []result.Setting, from, to string) []result.Setting
 	return settings
 }
 
-// thresholdsOf returns the assertions of the named strategy and, unless it may miss them, its stated objectives
-// and the default ones that it misses.
-func thresholdsOf(r *result.Result, strategy string) []result.Threshold {
-	var all []result.Threshold
-	if s := r.Strategy(strategy); s != nil && s.Expect == result.ExpectPass {
-		all = s.SLO.Thresholds
-	}
-	all = slices.DeleteFunc(slices.Concat(all, r.Assertions), func(t result.Threshold) bool {
-		return t.Strategy != strategy || t.IsDefault && t.Verdict != result.Fail
-	})
-	for i, t := range all {
-		if t.Reference != nil && t.Reference.Strategy == strategy { // The strategy may have been renamed.
-			all[i].Reference = &result.Reference{Strategy: threshold.Self, Quantity: t.Reference.Quantity}
+// settingsOf returns the settings that apply to one strategy, by their paths within it. Those in [vary] come
+// with the whole list of their values.
+func settingsOf(settings []result.Setting, strategy string) (all []result.Setting) {
+	var own []result.Setting
+	for _, s := range settings {
+		if path, ok := strings.CutPrefix(s.Path, "strategy."+strategy+"."); ok && path != "expect" {
+			own = append(own, result.Setting{Path: path, Value: s.Value})
+		} else if path, ok := strings.CutPrefix(s.Path, "vary."); ok {
+			own = append(own, result.Setting{Path: path, Value: s.Value})
+		} else if !strings.HasPrefix(s.Path, "strategy.") {
+			all = append(all, s)
 		}
 	}
-	return all
+	isReplaced := func(s result.Setting) bool {
+		return slices.ContainsFunc(own, func(o result.Setting) bool { return o.Path == s.Path })
+	}
+	return append(slices.DeleteFunc(all, isReplaced), own...)
 }
 
-// compareThresholds records in c which thresholds no longer pass and which were loosened.
-func compareThresholds(c *result.StrategyChanges, before, after []result.Threshold) {
-	for _, t := range after {
-		failedBefore := slices.ContainsFunc(before, func(old result.Threshold) bool {
-			if old.AtPeak && t.AtPeak { // The peak may have moved.
-				old.Quantity.Window = t.Quantity.Window
-			}
-			return old.Verdict == result.Fail && t.Implies(old.Condition)
-		})
-		switch {
-		case t.Verdict == result.Inconclusive:
-			c.Inconclusive = append(c.Inconclusive, t)
-		case t.Verdict == result.Fail && failedBefore:
-			c.StillFailing = append(c.StillFailing, t)
-		case t.IsDefault && (t.N < 2 || t.FailedSeeds < t.N):
-			// One unlucky seed is enough to miss a default, so this is no evidence of a change.
-		case t.Verdict == result.Fail:
-			c.NewlyFailing = append(c.NewlyFailing, t)
-		}
+// isSetBy reports whether v makes the change c, by setting its value or by turning off its event or its workload.
+func isSetBy(v scenario.Variant, c result.SettingChange) bool {
+	path := patch.Path(c.Path)
+	keys := path.Keys()
+	if len(keys) < 3 {
+		return v.Patch.Touches(path)
 	}
-	for _, t := range before {
-		if t.IsDefault || t.AtPeak ||
-			slices.ContainsFunc(after, func(u result.Threshold) bool { return u.Implies(t.Condition) }) {
-			continue
-		}
-		change := result.ChangeWarning{Kind: result.ThresholdLoosened, Subject: t.Expr}
-		for _, replacement := range after {
-			isNew := !slices.ContainsFunc(before, func(t result.Threshold) bool { return t.Expr == replacement.Expr })
-			if isNew && replacement.Quantity.Equal(t.Quantity) {
-				change.Replacement = replacement.Expr
-			}
-		}
-		c.Warnings = append(c.Warnings, change)
-	}
+	return v.Patch.Touches(path) || keys[0] == "workload" && slices.Contains(v.WithoutWorkloads, keys[1]) ||
+		v.Patch.Get(patch.Key(keys[0], keys[1], "at")) == "never"
 }

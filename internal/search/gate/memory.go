@@ -156,6 +156,6 @@ func dropRepeatedForecasts(s *result.StrategyChanges) {
 // onlyCachesGrow reports whether ordinary workloads write only to declared caches that the policy can evict.
 func onlyCachesGrow(d *result.Data) bool {
 	return d.Keyspaces != nil && !slices.ContainsFunc(d.Keyspaces, func(k result.Keyspace) bool {
-		return k.Needed() > 0 && k.Writes > 0
+		return !k.IsRecorded && k.Needed() > 0 && k.Writes > 0
 	})
 }

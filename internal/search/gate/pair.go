@@ -26,6 +26,15 @@ type version struct {
 
 func (v version) perRequest(n int) float64 { return float64(n) / v.requests }
 
+// rates returns the calls per request of each command, given their totals.
+func (v version) rates(calls map[string]int) map[string]float64 {
+	rates := map[string]float64{}
+	for name, n := range calls {
+		rates[name] = v.perRequest(n)
+	}
+	return rates
+}
+
 // pairsOf matches the applications of two versions by name or, if each has only one, whatever their names.
 func pairsOf(before, after []result.Traffic) (pairs []*pair) {
 	for _, is := range after {

@@ -236,6 +236,8 @@ var warningSizes = map[result.ChangeWarningKind]sizing{
 	result.GossipOff:       {ifZero: "failures are not tested"},
 	result.FailoverOff:     {ifZero: "no automatic failover"},
 	result.EventRemoved:    {ifZero: "removed"},
+	result.LoadLowered:     {unit: percent, twoWay: true, ifZero: "removed"},
+	result.HeadroomLost:    {unit: percent.followedBy("utilization")},
 	result.CostUnknown:     {ifZero: "not comparable"},
 	result.StrategyRemoved: {ifZero: "removed"},
 	result.DurationChanged: {unit: seconds, twoWay: true},

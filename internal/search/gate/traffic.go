@@ -52,24 +52,15 @@ func failsIf(fails bool) result.ChangeLevel {
 	return result.ChangeWarns
 }
 
-// keyless returns the commands without keys that are new or much more frequent. A SCAN fails unless it
-// replaces KEYS, because it takes far more calls to iterate over the keys in production than in the test.
-func (p *pair) keyless() (all []result.TrafficChange) {
-	keys, scan := wire.KEYS.String(), wire.SCAN.String()
-	replacesKEYS := p.is.Keyless[keys] < p.was.Keyless[keys]
-	add := func(kind result.TrafficChangeKind, was, is map[string]int) {
-		for _, name := range slices.Sorted(maps.Keys(is)) {
-			before, after := p.was.perRequest(was[name]), p.is.perRequest(is[name])
-			// The total must rise too. A fixed number of calls is more per request in a shorter test.
-			if after > maxGrowth*before && is[name] > was[name] {
-				all = append(all, result.TrafficChange{Kind: kind, Command: name, Before: before, After: after,
-					Level: failsIf(name == keys || name == scan && !replacesKEYS)})
-			}
-		}
+// keyless applies [moreCalls] to the calls per request.
+func (p *pair) keyless() []result.TrafficChange {
+	more := func(kind result.TrafficChangeKind, was, is map[string]int) []result.TrafficChange {
+		// The total must rise too. A fixed number of calls is more per request in a shorter test.
+		return slices.DeleteFunc(moreCalls(kind, p.was.rates(was), p.is.rates(is)),
+			func(c result.TrafficChange) bool { return is[c.Command] <= was[c.Command] })
 	}
-	add(result.MoreKeyless, p.was.Keyless, p.is.Keyless)
-	add(result.MoreUnsimulated, p.was.Unsimulated, p.is.Unsimulated)
-	return all
+	return append(more(result.MoreKeyless, p.was.Keyless, p.is.Keyless),
+		more(result.MoreUnsimulated, p.was.Unsimulated, p.is.Unsimulated)...)
 }
 
 // crossSlot returns the commands that have begun to span slots.
@@ -160,8 +151,8 @@ func (p *pair) leak(kind result.TrafficChangeKind, is result.KeyPattern, before,
 	}}
 }
 
-// expiry reports keys that have begun to stay forever, and TTLs that are gone. New keys fail only if most
-// requests add one. Fewer may be one for each user, and a single key does not accumulate.
+// expiry reports keys that have begun to accumulate. New keys fail only if most requests add one.
+// Fewer may be one for each user, and a single key does not accumulate.
 func (p *pair) expiry(was, is result.KeyPattern) []result.TrafficChange {
 	const minShare, everyRequest = 0.25, 0.9
 	share := func(k result.KeyPattern) float64 { return float64(k.Persistent) / float64(k.Written) }
@@ -175,30 +166,22 @@ func (p *pair) expiry(was, is result.KeyPattern) []result.TrafficChange {
 	case accumulates && p.is.perRequest(is.Persistent) > max(everyRequest, 2*p.was.perRequest(was.Persistent)):
 		// The keys always stayed, but now nearly every request adds one, which is too many to be one for each user.
 		return p.leak(result.KeysLeak, is, was.Persistent, is.Persistent, true)
-	case was.TTL > 0 && is.Written > 0 && is.TTL == 0:
-		return []result.TrafficChange{{Kind: result.TTLChanged, Before: was.TTL,
-			Level: failsIf(is.Persistent > was.Persistent)}}
 	}
 	return nil
 }
 
-// trimming reports collections that have begun to grow without a limit, and limits that have risen. A set or hash for
-// each user, such as a wish list, may have a natural limit.
+// trimming reports collections that have begun to grow without a limit. A set or hash for each user, such as a wish
+// list, may have a natural limit.
 func (p *pair) trimming(was, is result.KeyPattern) []result.TrafficChange {
 	staysLonger := is.Persistent > 0 && p.is.perRequest(is.Appended) > 2*p.was.perRequest(was.Elements)
 	keysLeak := was.Written > 0 && was.Persistent == 0 && !keypattern.IsConstant(is.Name) // expiry reports it
-	switch {
-	case is.Appended > 0 && (was.Trimmed || staysLonger && !keysLeak):
-		// Every push grows a list or a stream, and a single key collects the elements of all users.
-		hasNoNaturalLimit := is.Keys == 1 || is.Type == "list" || is.Type == "stream"
-		usedToStaySmall := was.Written > 0 && is.Type != "hash"
-		fails := was.Trimmed || hasNoNaturalLimit || usedToStaySmall
-		return p.leak(result.ElementsLeak, is, 0, is.Appended, fails)
-	case was.MaxLength > 0 && is.Written > 0 && (!is.Trimmed || is.MaxLength >= 2*was.MaxLength):
-		return []result.TrafficChange{{Kind: result.LongerTrim, Level: failsIf(!is.Trimmed),
-			Before: float64(was.MaxLength), After: float64(is.MaxLength)}}
+	if is.Appended == 0 || !was.Trimmed && (!staysLonger || keysLeak) {
+		return nil
 	}
-	return nil
+	// Every push grows a list or a stream, and a single key collects the elements of all users.
+	hasNoNaturalLimit := is.Keys == 1 || is.Type == "list" || is.Type == "stream"
+	usedToStaySmall := was.Written > 0 && is.Type != "hash"
+	return p.leak(result.ElementsLeak, is, 0, is.Appended, was.Trimmed || hasNoNaturalLimit || usedToStaySmall)
 }
 
 // roundTrips reports a change in the round trips per request. A new command may add one, however few there were.

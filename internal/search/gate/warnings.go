@@ -1,36 +1,13 @@
 package gate
 
 import (
-	"slices"
 	"strconv"
 	"strings"
 
 	"hotslot/result"
 )
 
-// scenarioWarnings returns the warnings that do not belong to one strategy.
-func scenarioWarnings(c *result.Changes) (all []result.ChangeWarning) {
-	if c.Partial {
-		all = append(all, result.ChangeWarning{Kind: result.RunInterrupted})
-	}
-	for _, s := range c.Settings {
-		if w := weakenedSetting(s); w.Kind != "" {
-			all = append(all, w)
-		}
-	}
-	for _, name := range c.Removed {
-		all = append(all, result.ChangeWarning{Kind: result.StrategyRemoved, Subject: name})
-	}
-	if was, is := c.Duration[0], c.Duration[1]; was != is {
-		all = append(all, result.ChangeWarning{Kind: result.DurationChanged, Before: was, After: is})
-	}
-	if was, is := c.Warmup[0], c.Warmup[1]; was != is {
-		all = append(all, result.ChangeWarning{Kind: result.WarmupChanged, Before: was, After: is})
-	}
-	return all
-}
-
-// weakenedSetting returns the warning about a change that reduces redundancy or stops testing an event.
+// weakenedSetting returns the warning about a change that reduces redundancy.
 // It returns a warning without a kind for any other change.
 func weakenedSetting(s result.SettingChange) result.ChangeWarning {
 	was, _ := strconv.ParseFloat(s.Before, 64) // 0 if not set
@@ -52,13 +29,11 @@ func weakenedSetting(s result.SettingChange) result.ChangeWarning {
 		w.Kind = result.GossipOff
 	case key == "replica_no_failover" && s.After == "true":
 		w.Kind = result.FailoverOff
-	case slices.Contains(path, "event") && (key == "do" && s.After == "" || key == "at" && s.After == `""`):
-		w.Kind, w.Subject = result.EventRemoved, parent
 	}
 	return w
 }
 
-// lostSafeguards returns the warnings about a loss of replicas, voters or persistence.
+// lostSafeguards returns the warnings about a loss of replicas, voters, persistence or other redundancy.
 func lostSafeguards(s *result.StrategyChanges, model result.Model) (all []result.ChangeWarning) {
 	add := func(kind result.ChangeWarningKind, before, after int) {
 		all = append(all, result.ChangeWarning{Kind: kind, Before: float64(before), After: float64(after)})
@@ -73,6 +48,11 @@ func lostSafeguards(s *result.StrategyChanges, model result.Model) (all []result
 	}
 	if is.Durability < was.Durability {
 		add(result.PersistenceWeaker, was.Durability, is.Durability)
+	}
+	for _, setting := range s.Causes {
+		if w := weakenedSetting(setting); w.Kind != "" {
+			all = append(all, w)
+		}
 	}
 	return all
 }

@@ -1,0 +1,176 @@
+package cli
+
+import (
+	"slices"
+	"strings"
+	"testing"
+
+	"hotslot/internal/testutil/tier"
+	"hotslot/result"
+)
+
+// Scenarios whose questions the tests change. One primary of lookups serves about 9k ops/s.
+const (
+	lookups = `duration = "300ms"
+warmup = "50ms"
+slo = ["p99 < 50ms"]
+cluster.primaries = 1
+node.costs.speed = 0.05
+workload.w = { kind = "keys", keys = "k:%d", count = 1000, rate = "3k/s" }
+`
+	orders = `duration = "8s"
+warmup = "500ms"
+slo = ["p99 outside outages < 5ms"]
+cluster = { kind = "sentinel", replicas = 2, sentinels = 3, zones = 3, down_after = "1s" }
+workload.orders = { preset = "sidekiq", rate = "200/s", consumers = 20, processing_time = "exponential(60ms)" }
+`
+	crash    = `event.crash = { at = "600ms", do = "kill", node = "primary 0" }` + "\n"
+	recovery = `slo = ["recovery_time < 2.5s", `
+	whatIf   = "[strategy.today]\n[strategy.slow]\nexpect = 'any'\nnetwork.latency = '200us'\n"
+)
+
+// edited returns text with some pairs of old and new text replaced.
+func edited(text string, oldnew ...string) string {
+	return strings.NewReplacer(oldnew...).Replace(text)
+}
+
+func TestSystemAndQuestion(t *testing.T) {
+	const passed, warned, failed = result.StatusPassed, result.StatusWarned, result.StatusFailed
+	const inherited, open = result.StatusStillFailing, result.StatusInconclusive
+	const slowNetwork = "network.latency = '1ms'\n"
+	const second = `workload.v = { kind = "keys", keys = "v:%d", count = 10, rate = "1k/s" }` + "\n"
+	const job = `workload.job = { kind = "burst", keys = "j:%d", size = 50, workers = 1, every = "24h", from = "3h" }`
+	const stall = `event.stall = { at = "100ms", do = "stall", node = "primary 0", block_time = "20ms" }` + "\n"
+	const scan = `event.scan = { at = "100ms", do = "slow-command", node = "primary 0", block_time = "20ms" }` + "\n"
+	crashes := edited(orders, "slo = [", recovery) + crash
+	missed := edited(lookups, "50ms\"]", "100us\"]")
+	sharded := edited(lookups, "primaries = 1", "primaries = 3")
+	batches := edited(lookups, `kind = "keys"`, `kind = "batch", size = 1`)
+	quick := []string{"higher forecast", "first strategies", "event never happens", "miss gets worse"}
+	for _, test := range []struct {
+		name, before, after string
+		want                result.Status
+		warning             result.ChangeWarningKind
+	}{
+		{"higher forecast", lookups, edited(lookups, "3k/s", "5k/s"), passed, ""},
+		{"higher load factor", lookups, "load = 1.5\n" + lookups, passed, ""},
+		{"forecast in a strategy", lookups + "[strategy.a]", lookups + "[strategy.b]\nworkload.w.rate = '5k/s'",
+			passed, ""},
+		{"forecast and regression", lookups, slowNetwork + edited(lookups, "3k/s", "4k/s"), failed, ""},
+		{"forecast uses up the headroom", lookups, edited(lookups, "3k/s", "8500/s"), warned, result.HeadroomLost},
+		{"forecast overloads", edited(lookups, "slo", "#"), edited(lookups, "slo", "#", "3k/s", "40k/s"), failed,
+			result.HeadroomLost},
+		{"lower forecast", lookups, edited(lookups, "3k/s", "2k/s"), warned, result.LoadLowered},
+		{"lower load factor", lookups + second, "load = 0.01\n" + lookups + second, warned, result.LoadLowered},
+		{"lower load hides no regression", lookups, edited(lookups, "3k/s", "1k/s", "0.05", "0.02"), failed,
+			result.LoadLowered},
+		{"workload removed", lookups + second, lookups, warned, result.LoadLowered},
+		{"workload added", lookups, lookups + edited(second, "1k/s", "3k/s"), failed, ""},
+		{"batches are split", edited(batches, "size = 1", "size = 10", "3k/s", "300/s"), batches, failed, ""},
+		{"hot key", sharded, edited(sharded, "1000", "1000, popularity = 'hot-key(0.9)'"), failed, ""},
+
+		{"new crash test", orders, crashes, passed, ""},
+		{"new crash test is missed", orders, edited(crashes, "2.5s", "100ms"), failed, ""},
+		{"new crash test and regression", orders, slowNetwork + crashes, failed, ""},
+		{"slower failover", crashes, edited(crashes, `"1s"`, `"1500ms"`), failed, ""},
+		{"crash test removed", orders + crash, orders, warned, result.EventRemoved},
+		{"crash of a replica instead", crashes, edited(crashes, "primary 0", "replica 0.0"), warned,
+			result.QuestionEasier},
+		{"event never happens", lookups + stall, lookups + edited(stall, "100ms", "never"), warned,
+			result.EventRemoved},
+		{"event in the warm-up", lookups + stall, edited(lookups, `up = "50ms`, `up = "200ms`) + stall, warned,
+			result.QuestionEasier},
+		{"longer stall", lookups + stall, lookups + edited(stall, "20ms", "25ms"), passed, ""},
+		{"new slow command", lookups, lookups + scan, failed, ""},
+		{"longer run", lookups, edited(lookups, "300ms", "600ms"), passed, ""},
+		{"shorter run", lookups, edited(lookups, "300ms", "200ms"), warned, result.DurationChanged},
+		{"step after the run", lookups, edited(lookups, `"3k/s"`, `"3k/s", steps = [{ at = "10m", rate = "20k/s" }]`),
+			open, ""},
+		{"job after the run", lookups, lookups + job, open, ""},
+		{"job was never reached", lookups + job, "node.maxclients = 9000\n" + lookups + job, inherited, ""},
+
+		{"first strategies", lookups, lookups + whatIf, passed, ""},
+		{"first strategy regresses", lookups, lookups + edited(whatIf, "today]\n", "today]\n"+slowNetwork), failed, ""},
+		{"old name hides nothing", lookups + "[strategy.a]", lookups + "[strategy.b]\n" + slowNetwork + "[strategy.a]",
+			failed, ""},
+		{"what-if", lookups + whatIf, lookups + edited(whatIf, "200us", "2ms"), passed, ""},
+		{"becomes a what-if", lookups + edited(whatIf, "expect", "#"), lookups + edited(whatIf, "200us", "2ms"), failed,
+			result.ThresholdLoosened},
+		{"baseline is no what-if", lookups + "[strategy.a]\nexpect = 'any'",
+			slowNetwork + lookups + "[strategy.a]\nexpect = 'any'", failed, ""},
+		{"miss is expected in vain", lookups + whatIf, lookups + edited(whatIf, "any", "miss"), failed, ""},
+		{"other sweep", lookups + "vary.cluster.cores = [2, 4]", lookups + "vary.cluster.cores = [3, 8]", warned,
+			result.StrategyRemoved},
+
+		{"unrelated to a miss", missed, "node.maxclients = 9000\n" + missed, inherited, ""},
+		{"miss gets worse", missed, edited(missed, "3k/s", "6k/s"), failed, ""},
+		{"new limit is missed", missed, edited(missed, "slo = [", "slo = ['p50 < 1us', "), failed, ""},
+	} {
+		t.Run(test.name, func(t *testing.T) {
+			if !slices.Contains(quick, test.name) {
+				tier.Slow(t)
+			}
+			c := compareTexts(t, test.want, test.before, test.after, "")
+			var got, want []result.ChangeWarningKind
+			for _, s := range append(c.Strategies, result.StrategyChanges{Warnings: c.Warnings}) {
+				for _, w := range s.Warnings {
+					got = append(got, w.Kind)
+				}
+			}
+			if test.warning != "" {
+				want = append(want, test.warning)
+			}
+			if !slices.Equal(got, want) {
+				t.Errorf("got the warnings %q, want %q", got, want)
+			}
+		})
+	}
+}
+
+// The rate of requests is part of the question, and what each of them sends is part of the system.
+func TestRequestRateIsTheQuestion(t *testing.T) {
+	before := "--no-failures " + writeApplication(t, request, 1, 2, 3, 4, 5) + " "
+	at := func(rate, request string) string {
+		file := writeApplication(t, request, 1, 2, 3, 4, 5)
+		return write(t, strings.TrimSuffix(file, "app.toml"), "app.toml", edited(application, "2k/s", rate))
+	}
+	wantChanges(t, result.StatusPassed, before+at("12k/s", request))
+	c := wantChanges(t, result.StatusFailed, before+at("1k/s", request+strings.Repeat(getCart, 4)))
+	if w := warningsOf(c); len(w) != 1 || w[0].Kind != result.LoadLowered || w[0].After != 0.5 {
+		t.Errorf("got the warnings %+v, want one about half of the load", w)
+	}
+}
+
+// The base has no node for the new fault, so it keeps its own question.
+func TestFaultThatTheBaseCannotHave(t *testing.T) {
+	const stall = `event.stall = { at = "100ms", do = "stall", node = "primary 1", block_time = "20ms" }`
+	after := edited(lookups, "primaries = 1", "primaries = 2") + stall
+	c := compareTexts(t, result.StatusFailed, lookups, after, "")
+	if got := c.Strategies[0].Question; got != result.OwnQuestions {
+		t.Errorf("got %q", got)
+	}
+}
+
+func TestOneCauseNeedsOneLine(t *testing.T) {
+	const large = `duration = "100ms"
+cluster = { primaries = 3, extra_data = "18GB" }
+node = { type = "cache.r7g.xlarge" }
+workload.s = { kind = "keys", keys = "s:%d", count = 2000, rate = "20k/s", value_size = "4KB" }
+`
+	small := edited(large, "r7g.xlarge", "r7g.large")
+	c := compareTexts(t, result.StatusFailed, large, small, "")
+	if got := metricsThat(c, regress); len(got) < 2 || len(c.Approvals) != 1 {
+		t.Fatalf("%v regressed, and the lines are\n%s", got, acceptLines(c))
+	}
+	compareTexts(t, result.StatusPassed, large, acceptLines(c)+small, "")
+	// The line does not accept an easier test.
+	compareTexts(t, result.StatusWarned, large, acceptLines(c)+edited(small, "20k/s", "19k/s"), "")
+}
+
+func TestQuorumIsGivenAsItsValue(t *testing.T) {
+	tier.Slow(t)
+	two := edited(orders, "sentinels = 3", "sentinels = 2") +
+		`event.e = { at = "1s", do = "crash-host", node = "zone 0" }`
+	got := call("run", "--details", write(t, t.TempDir(), "a.toml", two))
+	contains(t, "the report", strings.Join(strings.Fields(got.out), " "), "the quorum of 2")
+}

@@ -1,0 +1,109 @@
+package gate
+
+import (
+	"slices"
+
+	"hotslot/internal/metric"
+	"hotslot/internal/run/ranking"
+	"hotslot/result"
+)
+
+// limits holds the outcome of one strategy, and the thresholds that it must meet.
+type limits struct {
+	outcome    *result.Strategy // nil for the earlier version of a new strategy
+	thresholds []result.Threshold
+}
+
+// limitsOf returns the assertions of s, a strategy of r, and its objectives unless it may miss them. References to the
+// baseline get the same name in every result.
+func limitsOf(r *result.Result, s *result.Strategy) limits {
+	if s == nil {
+		return limits{}
+	}
+	all := slices.DeleteFunc(slices.Clone(r.Assertions), func(t result.Threshold) bool { return t.Strategy != s.Name })
+	for i, t := range all {
+		if t.Reference != nil && t.Reference.Strategy == r.Strategies[r.Baseline].Name {
+			all[i].Reference = &result.Reference{Quantity: t.Reference.Quantity}
+		}
+	}
+	if s.Expect == result.ExpectPass {
+		all = slices.Concat(s.SLO.Thresholds, all)
+	}
+	return limits{s, all}
+}
+
+// misses returns everything that keeps the later version from passing. A miss is new unless the earlier version has it
+// on its own question, and is no better.
+func (k *comparer) misses(was, is limits) (all []result.Miss) {
+	if m, ok := missOfSLO(was.outcome, is.outcome); ok {
+		all = append(all, m)
+	}
+	for _, t := range is.thresholds {
+		// With other seeds, one unlucky run is enough to miss a default, so that is no evidence of a change.
+		mayBeChance := !k.Paired && t.IsDefault && (t.N < 2 || t.FailedSeeds < t.N)
+		isInherited := slices.ContainsFunc(was.thresholds, func(old result.Threshold) bool {
+			if old.AtPeak && t.AtPeak { // The peak may have moved.
+				old.Quantity.Window = t.Quantity.Window
+			}
+			isSameLimit := t.Implies(old.Condition) || old.Implies(t.Condition)
+			return isSameLimit && (old.Verdict == result.Fail || old.Verdict == t.Verdict) &&
+				!k.isFurther(t.Condition, valuesOf(was.outcome, &old), valuesOf(is.outcome, &t))
+		})
+		if t.Verdict != result.Pass && (isInherited || !mayBeChance) {
+			all = append(all, result.Miss{Verdict: t.Verdict, Threshold: &t, IsNew: !isInherited})
+		}
+	}
+	return all
+}
+
+// missOfSLO returns the miss that no threshold shows: a run that ends too early, or a miss that is expected in vain.
+func missOfSLO(was, is *result.Strategy) (m result.Miss, ok bool) {
+	switch {
+	case is.Expect == result.ExpectMiss && is.Outcome() != result.Pass:
+		return result.Miss{Verdict: is.Outcome(), IsNew: was == nil || was.Outcome() != is.Outcome()}, true
+	case is.Expect == result.ExpectPass && len(is.SLO.Unfinished) > 0:
+		isNew := func(r result.Ref) bool { return was == nil || !slices.Contains(was.SLO.Unfinished, r) }
+		return result.Miss{Verdict: result.Inconclusive, Unfinished: is.SLO.Unfinished, NeededS: is.SLO.NeededS,
+			IsNew: slices.ContainsFunc(is.SLO.Unfinished, isNew)}, true
+	}
+	return m, false
+}
+
+// valuesOf returns the values by which to tell how far s misses t.
+func valuesOf(s *result.Strategy, t *result.Threshold) []float64 {
+	switch {
+	case t.Caps(metric.Overloaded): // It has no magnitude of its own.
+		return []float64{ranking.Excess(s, t)}
+	case t.Values == nil:
+		return []float64{float64(t.Value)}
+	}
+	return t.Values
+}
+
+// isFurther reports whether the values have moved away from the limit of c by more than the tolerance.
+func (k *comparer) isFurther(c result.Condition, before, after []float64) bool {
+	if len(before) != len(after) {
+		before, after = []float64{k.Mean(before).Mean}, []float64{k.Mean(after).Mean}
+	}
+	change := k.Values(c.Quantity.Metric.Info().Compare, c.Op.IsGreater(), before, after)
+	return (c.IsUpperBound() || c.Op.IsGreater()) && change.Verdict == result.IsWorse && -change.Gain > change.Allowance
+}
+
+// loosened returns a warning for each stated threshold that the later version does not imply.
+func loosened(before, after []result.Threshold) (all []result.ChangeWarning) {
+	for _, t := range before {
+		implies := func(u result.Threshold) bool { return !u.IsDefault && u.Implies(t.Condition) }
+		if t.IsDefault || t.AtPeak || slices.ContainsFunc(after, implies) {
+			continue
+		}
+		change := result.ChangeWarning{Kind: result.ThresholdLoosened, Subject: t.Expr}
+		for _, replacement := range after {
+			isNew := !slices.ContainsFunc(before, func(t result.Threshold) bool { return t.Expr == replacement.Expr })
+			if isNew && !replacement.IsDefault && replacement.Quantity.Equal(t.Quantity) {
+				change.Replacement = replacement.Expr
+			}
+		}
+		all = append(all, change)
+	}
+	return all
+}

@@ -1,0 +1,120 @@
+package gate
+
+import (
+	"context"
+	"maps"
+	"math"
+	"slices"
+	"time"
+
+	"hotslot/internal/metric"
+	"hotslot/internal/patch"
+	"hotslot/internal/run/lab"
+	"hotslot/internal/scenario"
+	"hotslot/internal/scenario/diff"
+	"hotslot/result"
+)
+
+// A retest is a run of the earlier system on the later question.
+type retest struct {
+	variant   scenario.Variant // of the earlier scenario; it asks the later question only if there is an outcome
+	outcome   *result.Strategy // nil if the questions are the same, or if the earlier system cannot run the later one
+	isChanged bool             // the files ask different questions, apart from the duration that they default to
+}
+
+// runRetest runs the earlier strategy of m on the question of the later one, with its seeds and its duration.
+func runRetest(ctx context.Context, l *lab.Lab, scenarios [2]*scenario.Scenario, m match, seeds []uint64,
+) (retest, error) {
+	version := func(s *scenario.Scenario, name string) diff.Version {
+		i := slices.IndexFunc(s.Strategies, func(st scenario.Strategy) bool { return st.Name == name })
+		return diff.Version{Scenario: s, Strategy: &s.Strategies[i]}
+	}
+	v := diff.Ask(version(scenarios[0], m.was.Name), version(scenarios[1], m.is.Name))
+	r := retest{variant: scenario.Variant{Base: v.Base}, isChanged: v.Patch != nil || v.WithoutWorkloads != nil}
+	if !r.isChanged && m.was.Question.Duration == m.is.Question.Duration {
+		return r, nil
+	}
+	// The findings depend on the SLO, but the later one may name a workload that the earlier version lacks.
+	v.Shared = patch.Set("slo", scenarios[1].Objectives)
+	t, err := lab.NewTrial(scenarios[0], v)
+	if err != nil {
+		v.WithoutSLO = true
+		t, err = lab.NewTrial(scenarios[0], v)
+	}
+	if err != nil {
+		return r, nil //nolint:nilerr // For example, a new fault hits a node that only the later version has.
+	}
+	t.Seed, t.Seeds = seeds[0], len(seeds)
+	duration := time.Duration(math.Round(m.is.Question.Duration * float64(time.Second)))
+	outcomes, err := l.Outcomes(ctx, t.With(patch.Set("duration", duration)))
+	if err == nil && outcomes[0] != nil {
+		r.variant, r.outcome = v, result.Rounded(outcomes[0])
+	}
+	return r, err
+}
+
+// questionWarnings returns the warnings about a question that has become easier, or that uses up the headroom.
+// The earlier version has the outcome own on its own question.
+func questionWarnings(s *result.StrategyChanges, own *result.Strategy) (all []result.ChangeWarning) {
+	was, is := own.Question, s.After.Question
+	if s.Question == result.SharedQuestion { // Its loads leave out changes to the system, such as larger batches.
+		is.Loads = s.Before.Question.Loads
+	}
+	for _, name := range was.Events {
+		if !slices.Contains(is.Events, name) {
+			all = append(all, result.ChangeWarning{Kind: result.EventRemoved, Subject: name})
+		}
+	}
+	if s.Question == result.SameQuestion {
+		return all
+	}
+	all = append(all, lowerLoad(was.Loads, is.Loads)...)
+	if all == nil { // Otherwise these are effects of the same change.
+		all = otherPeriod(was, is, s.Question)
+	}
+	if i := slices.IndexFunc(s.Effects, looksBetter); i >= 0 && all == nil {
+		all = append(all, result.ChangeWarning{Kind: result.QuestionEasier, Subject: s.Effects[i].Quantity})
+	}
+	if !own.LacksHeadroom() && s.Before.LacksHeadroom() && s.After.LacksHeadroom() {
+		all = append(all, result.ChangeWarning{Kind: result.HeadroomLost,
+			Before: own.Utilization(), After: s.After.Utilization()})
+	}
+	return all
+}
+
+// lowerLoad warns of the workloads whose load has fallen. If all of them have fallen alike, they share a warning.
+func lowerLoad(was, is map[string]float64) (all []result.ChangeWarning) {
+	const rounding = 0.001
+	for _, name := range slices.Sorted(maps.Keys(was)) {
+		if share := is[name] / was[name]; share < 1-rounding {
+			all = append(all, result.ChangeWarning{Kind: result.LoadLowered, Subject: name, Before: 1, After: share})
+		}
+	}
+	differs := func(w result.ChangeWarning) bool { return math.Abs(w.After-all[0].After) > rounding*all[0].After }
+	if len(all) > 1 && len(all) == len(was) && !slices.ContainsFunc(all, differs) {
+		all[0].Subject = ""
+		return all[:1]
+	}
+	return all
+}
+
+// otherPeriod warns of a shorter run. If the versions were each measured over their own period, any difference skews
+// their comparison.
+func otherPeriod(was, is result.Question, asked result.Asked) (all []result.ChangeWarning) {
+	isSkewed := asked != result.SharedQuestion
+	if is.Duration < was.Duration || isSkewed && is.Duration != was.Duration {
+		all = append(all, result.ChangeWarning{Kind: result.DurationChanged, Before: was.Duration, After: is.Duration})
+	}
+	if isSkewed && is.Warmup != was.Warmup {
+		all = append(all, result.ChangeWarning{Kind: result.WarmupChanged, Before: was.Warmup, After: is.Warmup})
+	}
+	return all
+}
+
+// looksBetter reports whether callers fare better by more than the tolerance. A share of a resource does not count,
+// because an outage leaves resources idle.
+func looksBetter(m result.MetricChange) bool {
+	felt := []metric.Topic{metric.AboutOutage, metric.AboutErrors, metric.AboutDataLoss, metric.AboutLatency}
+	allowance := math.Abs(float64(m.Limit) - m.Before.Mean)
+	return m.Verdict == result.IsBetter && slices.Contains(felt, m.Topic) && m.Before.Mean-m.After.Mean > allowance
+}
