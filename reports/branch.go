@@ -92,11 +92,6 @@ func branchScenario(b *result.Branch, s *result.BranchScenario) *doc.Document {
 	case s.Obstacle.Warns():
 		d.Title = "Passed with 1 warning: " + obstacle
 	}
-	if s.Changes != nil && slices.ContainsFunc(s.Changes.Strategies, func(c result.StrategyChanges) bool {
-		return c.IsCompared && c.After != nil && c.After.NoOperations()
-	}) {
-		problems.Add("NOTE", "a strategy has no operations, so its throughput and latency are not compared.")
-	}
 	const maxErrors = 10
 	for i, message := range s.Errors {
 		if i == maxErrors {

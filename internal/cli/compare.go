@@ -16,10 +16,8 @@ import (
 	"hotslot/internal/run/experiment"
 	"hotslot/internal/run/lab"
 	"hotslot/internal/scenario"
-	"hotslot/internal/search/capacity"
 	"hotslot/internal/search/checkout"
 	"hotslot/internal/search/gate"
-	"hotslot/internal/text"
 	"hotslot/reports"
 	"hotslot/result"
 )
@@ -223,9 +221,6 @@ func (m *Main) compareSides(
 	if err != nil {
 		return nil, err
 	}
-	if err := m.checkComparable(files, c); err != nil {
-		return nil, err
-	}
 	reports.ExplainChanges(c)
 	if after := scenarios[1]; after != nil {
 		for i := range c.Settings {
@@ -233,23 +228,6 @@ func (m *Main) compareSides(
 		}
 	}
 	return c, nil
-}
-
-// checkComparable returns an error if only one side has operations.
-func (m *Main) checkComparable(files []string, c *result.Changes) error {
-	for _, s := range c.Strategies {
-		if !s.IsCompared {
-			continue
-		}
-		switch idle := slices.Index([]bool{s.Before.NoOperations(), s.After.NoOperations()}, true); {
-		case s.Before.NoOperations() && s.After.NoOperations():
-			m.warn("warning: strategy %s has no operations in either result, "+
-				"so throughput and latency are not compared", text.Key(s.Name))
-		case idle >= 0:
-			return fmt.Errorf("%s: strategy %s: %w", files[idle], text.Key(s.Name), capacity.ErrNoOperations)
-		}
-	}
-	return nil
 }
 
 // loadSides reads each of two arguments as a saved result or as a scenario.
