@@ -26,7 +26,15 @@ workload.orders = { preset = "sidekiq", rate = "200/s", consumers = 20, processi
 `
 	crash    = `event.crash = { at = "600ms", do = "kill", node = "primary 0" }` + "\n"
 	recovery = `slo = ["recovery_time < 2.5s", `
-	whatIf   = "[strategy.today]\n[strategy.slow]\nexpect = 'any'\nnetwork.latency = '200us'\n"
+	unlucky  = `duration = "1s"
+cluster = { primaries = 3, replicas = 1 }
+workload.a = { kind = "keys", keys = "a:%d", count = 1000, rate = "2k/s" }
+workload.b = { kind = "counter", key = "b", rate = "1k/s" }
+workload.c = { kind = "keys", keys = "c:%d", count = 1000, rate = "2k/s", ttl = "1m", mix = { get = 0.5, setex = 0.5 } }
+event.m = { at = "uniform(1.1s, 1.5s)", do = "stall", node = "primary 0", block_time = "uniform(10ms, 100ms)" }
+event.z = { at = "uniform(1.1s, 1.5s)", do = "stall", node = "primary 1", block_time = "uniform(10ms, 100ms)" }
+`
+	whatIf = "[strategy.today]\n[strategy.slow]\nexpect = 'any'\nnetwork.latency = '200us'\n"
 )
 
 // edited returns text with some pairs of old and new text replaced.
@@ -60,6 +68,7 @@ func TestSystemAndQuestion(t *testing.T) {
 		{"forecast uses up the headroom", lookups, edited(lookups, "3k/s", "8500/s"), warned, result.HeadroomLost},
 		{"forecast overloads", edited(lookups, "slo", "#"), edited(lookups, "slo", "#", "3k/s", "40k/s"), failed,
 			result.HeadroomLost},
+		{"higher forecast gets luckier", unlucky, edited(unlucky, "2k/s", "3k/s"), passed, ""},
 		{"lower forecast", lookups, edited(lookups, "3k/s", "2k/s"), warned, result.LoadLowered},
 		{"lower load factor", lookups + second, "load = 0.01\n" + lookups + second, warned, result.LoadLowered},
 		{"lower load hides no regression", lookups, edited(lookups, "3k/s", "1k/s", "0.05", "0.02"), failed,

@@ -88,11 +88,11 @@ func compareResults(before, after *result.Result, o Options, retests map[string]
 		was, is := limitsOf(before, m.was), limitsOf(after, m.is)
 		s := result.StrategyChanges{Name: m.is.Name, After: m.is, Misses: k.misses(was, is), IsCompared: m.isCompared}
 		if m.isCompared {
-			s.Causes = changedSettings(
+			settings := changedSettings(
 				settingsOf(earlier, cmp.Or(renamed[m.was.Name], m.was.Name)), settingsOf(later, m.is.Name))
-			k.compareSystems(&s, m.was, retests)
-			s.Warnings = slices.Concat(
-				lostSafeguards(&s, after.Model), incomparableMetrics(s.Metrics), questionWarnings(&s, m.was))
+			k.compareSystems(&s, m.was, settings, retests)
+			s.Warnings = slices.Concat(lostSafeguards(&s, after.Model), incomparableMetrics(s.Metrics),
+				questionWarnings(&s, m.was))
 		}
 		s.Warnings = append(s.Warnings, loosened(was.thresholds, is.thresholds)...)
 		c.Strategies = append(c.Strategies, s)
@@ -108,9 +108,11 @@ func compareResults(before, after *result.Result, o Options, retests map[string]
 	return c
 }
 
-// compareSystems adds the findings, the metrics and the traffic of a strategy to s. Its earlier version has the outcome
-// own on its own question.
-func (k *comparer) compareSystems(s *result.StrategyChanges, own *result.Strategy, retests map[string]retest) {
+// compareSystems adds the findings, the metrics and the traffic of a strategy to s, given its changed settings. Its
+// earlier version has the outcome own on its own question.
+func (k *comparer) compareSystems(s *result.StrategyChanges, own *result.Strategy, settings []result.SettingChange,
+	retests map[string]retest,
+) {
 	r, isKnown := retests[s.Name]
 	s.Before = cmp.Or(r.outcome, own)
 	switch {
@@ -120,7 +122,13 @@ func (k *comparer) compareSystems(s *result.StrategyChanges, own *result.Strateg
 		s.Question = result.OwnQuestions
 	default:
 		s.Question, s.Effects = result.SharedQuestion, k.metrics(own, s.Before)
-		s.Causes = slices.DeleteFunc(s.Causes, func(c result.SettingChange) bool { return isSetBy(r.variant, c) })
+	}
+	for _, c := range settings {
+		if isSetBy(r.variant, c) {
+			s.Conditions = append(s.Conditions, c)
+		} else {
+			s.Causes = append(s.Causes, c)
+		}
 	}
 	s.Offered = [2]float64{s.Before.Offered, s.After.Offered}
 	s.NewFindings, s.ResolvedFindings = k.findingsWithout(s.After, s.Before), k.findingsWithout(s.Before, s.After)

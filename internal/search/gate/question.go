@@ -72,7 +72,14 @@ func questionWarnings(s *result.StrategyChanges, own *result.Strategy) (all []re
 	if all == nil { // Otherwise these are effects of the same change.
 		all = otherPeriod(was, is, s.Question)
 	}
-	if i := slices.IndexFunc(s.Effects, looksBetter); i >= 0 && all == nil {
+	// Only the effects show whether another schedule or fault asks less. More load and new events never do.
+	mayAskLess := slices.ContainsFunc(s.Conditions, func(c result.SettingChange) bool {
+		path := patch.Path(c.Path)
+		keys := path.Keys()
+		isNewEvent := keys[0] == "event" && !slices.Contains(was.Events, keys[1])
+		return !isNewEvent && !slices.Contains([]patch.Path{"load", "rate", "read_rate", "request_rate"}, path.Base())
+	})
+	if i := slices.IndexFunc(s.Effects, looksBetter); i >= 0 && mayAskLess && all == nil {
 		all = append(all, result.ChangeWarning{Kind: result.QuestionEasier, Subject: s.Effects[i].Quantity})
 	}
 	if !own.LacksHeadroom() && s.Before.LacksHeadroom() && s.After.LacksHeadroom() {
