@@ -85,6 +85,12 @@ func TestChangesTables(t *testing.T) {
 	wantText(t, Changes(c), "baseline stored keys 2000")
 }
 
+func TestUnconfirmedExpectation(t *testing.T) {
+	miss := result.Miss{Verdict: result.Inconclusive, NeededS: 52, IsNew: true}
+	wantTitle(t, comparison(result.StrategyChanges{Misses: []result.Miss{miss}}),
+		`Inconclusive: the run does not confirm the miss that expect = "miss" declares (try duration = "52s")`)
+}
+
 func TestExtremeChanges(t *testing.T) {
 	full := regression(metric.MemoryUtilizationMax, "%", 0.5, 0.99999982)
 	full.IsResource = true

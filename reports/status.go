@@ -32,18 +32,19 @@ func explainMiss(m result.Miss) string {
 	switch {
 	case m.Threshold != nil:
 		return describeThreshold(*m.Threshold)
-	case m.Unfinished == nil && m.Verdict == result.Fail:
+	case m.Verdict == result.Fail:
 		return `the SLO is met, although the file has expect = "miss"`
-	case m.Unfinished == nil:
-		return `the SLO is undecided, although the file has expect = "miss"`
 	}
 	var parts []string
 	for _, u := range m.Unfinished {
 		parts = append(parts, fmt.Sprint(u.Kind, " ", u.Name))
 	}
 	reason := "the run never reaches all that the file describes for " + text.List(parts)
+	if parts == nil {
+		reason = `the run does not confirm the miss that expect = "miss" declares`
+	}
 	if m.NeededS > 0 {
-		reason += fmt.Sprintf(`; move that earlier, or set duration = "%.0fs"`, m.NeededS)
+		reason += fmt.Sprintf(` (try duration = "%.0fs")`, m.NeededS)
 	}
 	return reason
 }

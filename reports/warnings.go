@@ -86,6 +86,12 @@ func describeWarning(s *result.StrategyChanges, w result.ChangeWarning) string {
 			return "the threshold " + w.Subject + " was removed"
 		}
 		return "the threshold " + w.Subject + " was loosened to " + w.Replacement
+	case result.MissAllowed:
+		if s.After != nil && !s.After.SLO.IsMet() {
+			return fmt.Sprintf("%s %s, which expect = %q now allows", w.Subject, describeVerdict(&s.After.SLO),
+				w.Replacement)
+		}
+		return w.Subject + " no longer has to meet the SLO"
 	case result.StrategyRemoved:
 		return "the strategy " + w.Subject + " is no longer tested"
 	case result.DurationChanged:

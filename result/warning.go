@@ -101,6 +101,7 @@ const (
 	CostUnknown       ChangeWarningKind = "prices"
 	MetricAdded       ChangeWarningKind = "new"       // the [MetricChange.Quantity] that has no earlier value
 	ThresholdLoosened ChangeWarningKind = "threshold" // the threshold, which was removed if it has no Replacement
+	MissAllowed       ChangeWarningKind = "expect"    // the strategy; its Replacement is the new expectation
 	StrategyRemoved   ChangeWarningKind = "strategy"  // the strategy
 	DurationChanged   ChangeWarningKind = "duration"  // measured seconds
 	WarmupChanged     ChangeWarningKind = "warmup"    // seconds

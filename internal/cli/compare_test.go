@@ -148,7 +148,7 @@ func TestCompareWarnsOfNewQueue(t *testing.T) {
 }
 
 func TestCompareReportsUnmatchedStrategies(t *testing.T) {
-	renamed := strings.Replace(tiny, "strategy.sharded", "strategy.split", 1)
+	renamed := edited(tiny, "strategy.sharded", "strategy.split", "shards = 4", "shards = 5")
 	c := compareTexts(t, result.StatusWarned, tiny, renamed, "")
 	want := []result.ChangeWarning{{Kind: result.StrategyRemoved, Subject: "sharded"}}
 	if !slices.Equal(warningsOf(c), want) || c.Strategies[1].IsCompared {

@@ -330,9 +330,9 @@ func recoveryChanges(s *result.StrategyChanges) (all []change) {
 		case r.After.OnlyZone:
 			outcome.words = "never, no node is left"
 		case r.After.Unserved:
-			outcome.words = "never, slots stay unserved"
+			outcome.words = "late or never, slots stay unserved"
 		default:
-			outcome.words = "never, requests still fail or wait"
+			outcome.words = "late or never, requests still fail or wait"
 		}
 		all = append(all, change{name: "recovery from " + string(r.Loss) + " loss", size: outcome, isWarning: !r.Fails,
 			isListed: true, accept: func() { r.Fails, r.Accepted = false, true }})
@@ -361,7 +361,7 @@ func warningChanges(s *result.StrategyChanges, causes []result.SettingChange) (a
 		case result.PersistenceWeaker:
 			ch.causes = causes
 			ch.size = size{words: durabilities[min(max(0, int(w.After)), len(durabilities)-1)]}
-		case result.ThresholdLoosened:
+		case result.ThresholdLoosened, result.MissAllowed:
 			ch.size = size{words: text.Clean(cmp.Or(w.Replacement, "removed"))}
 		case result.MetricAdded, result.QuestionEasier:
 			ch.size = metricSize(s.MetricOf(w))

@@ -2,6 +2,7 @@ package gate
 
 import (
 	"cmp"
+	"fmt"
 	"math"
 	"slices"
 
@@ -42,11 +43,18 @@ type match struct {
 }
 
 // matchStrategies returns a match for each later strategy. The baselines stand for production, so they are matched
-// whatever their names. The others are matched by name.
+// whatever their names. The others are matched by name or, if they are renamed, by their settings.
 func matchStrategies(before, after *result.Result) (all []match) {
 	for i := range after.Strategies {
 		is := &after.Strategies[i]
 		was := before.Strategy(is.Name)
+		for j := range before.Strategies {
+			old := &before.Strategies[j]
+			isGone := j != before.Baseline && after.Strategy(old.Name) == nil
+			if was == nil && isGone && fmt.Sprint(old.Changes) == fmt.Sprint(is.Changes) {
+				was = old
+			}
+		}
 		if i == after.Baseline {
 			was = &before.Strategies[before.Baseline]
 		}
@@ -84,7 +92,8 @@ func compareResults(before, after *result.Result, o Options, retests map[string]
 	if before.Auto != nil || after.Auto != nil {
 		k.Mean = compare.AnytimeMean
 	}
-	for _, m := range matchStrategies(before, after) {
+	matches := matchStrategies(before, after)
+	for _, m := range matches {
 		was, is := limitsOf(before, m.was), limitsOf(after, m.is)
 		s := result.StrategyChanges{Name: m.is.Name, After: m.is, Misses: k.misses(was, is), IsCompared: m.isCompared}
 		if m.isCompared {
@@ -94,14 +103,15 @@ func compareResults(before, after *result.Result, o Options, retests map[string]
 			s.Warnings = slices.Concat(lostSafeguards(&s, after.Model), incomparableMetrics(s.Metrics),
 				questionWarnings(&s, m.was))
 		}
-		s.Warnings = append(s.Warnings, loosened(was.thresholds, is.thresholds)...)
+		s.Warnings = append(loosened(was, is), s.Warnings...)
 		c.Strategies = append(c.Strategies, s)
 	}
 	if c.Partial {
 		c.Warnings = append(c.Warnings, result.ChangeWarning{Kind: result.RunInterrupted})
 	}
-	for i, s := range before.Strategies {
-		if i != before.Baseline && after.Strategy(s.Name) == nil {
+	for _, s := range before.Strategies {
+		isKept := func(m match) bool { return m.is.Name == s.Name || m.was != nil && m.was.Name == s.Name }
+		if !slices.ContainsFunc(matches, isKept) {
 			c.Warnings = append(c.Warnings, result.ChangeWarning{Kind: result.StrategyRemoved, Subject: s.Name})
 		}
 	}

@@ -246,7 +246,8 @@ func TestNewlyMissedObjectives(t *testing.T) {
 		var k comparer
 		k.Paired = test.isPaired
 		outcome := &result.Strategy{}
-		got := k.misses(limits{outcome, []result.Threshold{before}}, limits{outcome, []result.Threshold{after}})
+		got := k.misses(limits{outcome: outcome, thresholds: []result.Threshold{before}},
+			limits{outcome: outcome, thresholds: []result.Threshold{after}})
 		if len(got) != test.want {
 			t.Errorf("%+v: %d objectives fail", test, len(got))
 		}

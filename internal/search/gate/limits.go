@@ -8,14 +8,14 @@ import (
 	"hotslot/result"
 )
 
-// limits holds the outcome of one strategy, and the thresholds that it must meet.
+// limits holds the outcome of one strategy, and its thresholds.
 type limits struct {
-	outcome    *result.Strategy // nil for the earlier version of a new strategy
-	thresholds []result.Threshold
+	outcome    *result.Strategy   // nil for the earlier version of a new strategy
+	thresholds []result.Threshold // those that it must meet
+	stated     []result.Threshold // those that the file has, even if expect allows it to miss them
 }
 
-// limitsOf returns the assertions of s, a strategy of r, and its objectives unless it may miss them. References to the
-// baseline get the same name in every result.
+// limitsOf returns the limits of s, a strategy of r. References to the baseline get the same name in every result.
 func limitsOf(r *result.Result, s *result.Strategy) limits {
 	if s == nil {
 		return limits{}
@@ -26,10 +26,14 @@ func limitsOf(r *result.Result, s *result.Strategy) limits {
 			all[i].Reference = &result.Reference{Quantity: t.Reference.Quantity}
 		}
 	}
+	l := limits{outcome: s, thresholds: all}
+	l.stated = slices.DeleteFunc(slices.Concat(s.SLO.Thresholds, all), func(t result.Threshold) bool {
+		return t.IsDefault || t.AtPeak
+	})
 	if s.Expect == result.ExpectPass {
-		all = slices.Concat(s.SLO.Thresholds, all)
+		l.thresholds = slices.Concat(s.SLO.Thresholds, all)
 	}
-	return limits{s, all}
+	return l
 }
 
 // misses returns everything that keeps the later version from passing. A miss is new unless the earlier version has it
@@ -60,7 +64,8 @@ func (k *comparer) misses(was, is limits) (all []result.Miss) {
 func missOfSLO(was, is *result.Strategy) (m result.Miss, ok bool) {
 	switch {
 	case is.Expect == result.ExpectMiss && is.Outcome() != result.Pass:
-		return result.Miss{Verdict: is.Outcome(), IsNew: was == nil || was.Outcome() != is.Outcome()}, true
+		return result.Miss{Verdict: is.Outcome(), NeededS: is.SLO.NeededS,
+			IsNew: was == nil || was.Outcome() != is.Outcome()}, true
 	case is.Expect == result.ExpectPass && len(is.SLO.Unfinished) > 0:
 		isNew := func(r result.Ref) bool { return was == nil || !slices.Contains(was.SLO.Unfinished, r) }
 		return result.Miss{Verdict: result.Inconclusive, Unfinished: is.SLO.Unfinished, NeededS: is.SLO.NeededS,
@@ -89,17 +94,22 @@ func (k *comparer) isFurther(c result.Condition, before, after []float64) bool {
 	return (c.IsUpperBound() || c.Op.IsGreater()) && change.Verdict == result.IsWorse && -change.Gain > change.Allowance
 }
 
-// loosened returns a warning for each stated threshold that the later version does not imply.
-func loosened(before, after []result.Threshold) (all []result.ChangeWarning) {
+// loosened warns of a strategy that may now miss the SLO, and of each stated threshold that the later version does
+// not imply.
+func loosened(was, is limits) (all []result.ChangeWarning) {
+	if was.outcome != nil && was.outcome.Expect == result.ExpectPass && is.outcome.Expect != result.ExpectPass {
+		all = append(all, result.ChangeWarning{Kind: result.MissAllowed, Subject: is.outcome.Name,
+			Replacement: string(is.outcome.Expect)})
+	}
+	before, after := was.stated, is.stated
 	for _, t := range before {
-		implies := func(u result.Threshold) bool { return !u.IsDefault && u.Implies(t.Condition) }
-		if t.IsDefault || t.AtPeak || slices.ContainsFunc(after, implies) {
+		if slices.ContainsFunc(after, func(u result.Threshold) bool { return u.Implies(t.Condition) }) {
 			continue
 		}
 		change := result.ChangeWarning{Kind: result.ThresholdLoosened, Subject: t.Expr}
 		for _, replacement := range after {
 			isNew := !slices.ContainsFunc(before, func(t result.Threshold) bool { return t.Expr == replacement.Expr })
-			if isNew && !replacement.IsDefault && replacement.Quantity.Equal(t.Quantity) {
+			if isNew && replacement.Quantity.Equal(t.Quantity) {
 				change.Replacement = replacement.Expr
 			}
 		}

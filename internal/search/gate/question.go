@@ -72,14 +72,11 @@ func questionWarnings(s *result.StrategyChanges, own *result.Strategy) (all []re
 	if all == nil { // Otherwise these are effects of the same change.
 		all = otherPeriod(was, is, s.Question)
 	}
-	// Only the effects show whether another schedule or fault asks less. More load and new events never do.
-	mayAskLess := slices.ContainsFunc(s.Conditions, func(c result.SettingChange) bool {
-		path := patch.Path(c.Path)
-		keys := path.Keys()
-		isNewEvent := keys[0] == "event" && !slices.Contains(was.Events, keys[1])
-		return !isNewEvent && !slices.Contains([]patch.Path{"load", "rate", "read_rate", "request_rate"}, path.Base())
-	})
-	if i := slices.IndexFunc(s.Effects, looksBetter); i >= 0 && mayAskLess && all == nil {
+	isEased := func(m result.MetricChange) bool {
+		mayEase := func(c result.SettingChange) bool { return mayAskLess(patch.Path(c.Path), own, &m) }
+		return looksBetter(m) && slices.ContainsFunc(s.Conditions, mayEase)
+	}
+	if i := slices.IndexFunc(s.Effects, isEased); i >= 0 && all == nil {
 		all = append(all, result.ChangeWarning{Kind: result.QuestionEasier, Subject: s.Effects[i].Quantity})
 	}
 	if !own.LacksHeadroom() && s.Before.LacksHeadroom() && s.After.LacksHeadroom() {
@@ -87,6 +84,18 @@ func questionWarnings(s *result.StrategyChanges, own *result.Strategy) (all []re
 			Before: own.Utilization(), After: s.After.Utilization()})
 	}
 	return all
+}
+
+// mayAskLess reports whether a setting of the question can make the test easier by improving m. More load and a new
+// event cannot. A longer run dilutes every rate and percentile, which matters only if the SLO limits it.
+func mayAskLess(setting patch.Path, own *result.Strategy, m *result.MetricChange) bool {
+	switch keys := setting.Keys(); {
+	case keys[0] == "event":
+		return slices.Contains(own.Question.Events, keys[1])
+	case setting == "duration":
+		return own.SLO.Find(result.QuantityOf(m.Metric)) != nil
+	}
+	return !slices.Contains([]patch.Path{"load", "rate", "read_rate", "request_rate"}, setting.Base())
 }
 
 // lowerLoad warns of the workloads whose load has fallen. If all of them have fallen alike, they share a warning.
