@@ -97,18 +97,20 @@ func (c *copier) copyApplications(v sides) {
 	}
 }
 
-// copyEvents takes the faults, and the time and place of planned operations. A command that is added or removed is a
-// change to the application.
+// copyEvents takes the faults, and the time and place of planned operations. Whether the application sends a command
+// is part of the system, and so is scaling out with the load.
 func (c *copier) copyEvents(v sides) {
+	isChosen := func(e *fault.Event) bool { return isCommand(e) || v.followsLoad(e) }
 	for _, was := range v.before.Events {
-		if !was.When.Never() && !isCommand(&was) && event(v.after, was.Name) == nil {
+		if !was.When.Never() && !isChosen(&was) && event(v.after, was.Name) == nil {
 			c.Patch = c.Patch.Set(patch.Event(was.Name).Join("at"), "never")
 		}
 	}
 	for _, is := range v.after.Events {
 		table := patch.Event(is.Name)
 		switch was := event(v.before, is.Name); {
-		case is.When.Never(), was == nil && isCommand(&is), was != nil && reflect.DeepEqual(*was, is):
+		case is.When.Never(), was == nil && isChosen(&is):
+		case was != nil && (v.followsLoad(was) || reflect.DeepEqual(*was, is)):
 		case was != nil && isPlanned(was) && isPlanned(&is):
 			c.copy(table, occasionKeys...)
 		default:
