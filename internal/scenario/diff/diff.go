@@ -91,8 +91,8 @@ func (v sides) replacesLoad() bool {
 	return operations > 0 && max(operations/lostOperations, keys/lostKeys) > 1-rounding
 }
 
-// rateFactor returns the peak rate of a workload as a multiple of what it was. It is 1 if the same keys are only
-// grouped into other batches.
+// rateFactor returns the peak rate of a workload as a multiple of what it was. If its keys are grouped into other
+// batches, that is the rate of its operations or of its keys, whichever has changed less.
 func (v sides) rateFactor(was, is *scenario.Workload) float64 {
 	if is == nil {
 		return 0
@@ -101,11 +101,14 @@ func (v sides) rateFactor(was, is *scenario.Workload) float64 {
 		return 1
 	}
 	before, after := v.before.PeakRate(was)+was.ReadRate, v.after.PeakRate(is)+is.ReadRate
-	keys := after * float64(is.BatchSize()) / (before * float64(was.BatchSize()))
-	if before == 0 || math.Abs(after/before-1) < rounding || math.Abs(keys-1) < rounding {
+	factor, keys := after/before, after*float64(is.BatchSize())/(before*float64(was.BatchSize()))
+	if max(keys, 1/keys) < max(factor, 1/factor) {
+		factor = keys
+	}
+	if before == 0 || math.Abs(factor-1) < rounding {
 		return 1
 	}
-	return after / before
+	return factor
 }
 
 // hasSamePattern reports whether two workloads spread their load in the same way over time and over their keys.

@@ -80,6 +80,9 @@ func (c *copier) copyWorkloads(v sides) {
 		case v.before.ApplicationOf(was.Name) != nil, factor < 1 && v.replacesLoad():
 		case is == nil:
 			c.WithoutWorkloads = append(c.WithoutWorkloads, was.Name)
+		case factor != 1 && was.BatchSize() != is.BatchSize(): // The later rate is that of other batches.
+			rate := was.Rate / v.before.LoadFactor() * factor
+			c.Patch = c.Patch.Set(patch.Workload(was.Name).Join("rate"), patch.Rate(rate))
 		case factor != 1 || !hasSameSchedule(was, is):
 			c.copy(patch.Workload(was.Name), scheduleKeys...)
 		}
@@ -102,14 +105,15 @@ func (c *copier) copyApplications(v sides) {
 func (c *copier) copyEvents(v sides) {
 	isChosen := func(e *fault.Event) bool { return isCommand(e) || v.followsLoad(e) }
 	for _, was := range v.before.Events {
-		if !was.When.Never() && !isChosen(&was) && event(v.after, was.Name) == nil {
+		is := event(v.after, was.Name)
+		if !was.When.Never() && !isChosen(&was) && (is == nil || isChosen(is)) {
 			c.Patch = c.Patch.Set(patch.Event(was.Name).Join("at"), "never")
 		}
 	}
 	for _, is := range v.after.Events {
 		table := patch.Event(is.Name)
 		switch was := event(v.before, is.Name); {
-		case is.When.Never(), was == nil && isChosen(&is):
+		case is.When.Never(), isChosen(&is) && (was == nil || !isChosen(was)):
 		case was != nil && (v.followsLoad(was) || reflect.DeepEqual(*was, is)):
 		case was != nil && isPlanned(was) && isPlanned(&is):
 			c.copy(table, occasionKeys...)
