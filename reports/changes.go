@@ -86,6 +86,8 @@ func changeNotes(c *result.Changes) []doc.Line {
 	for _, s := range c.Strategies {
 		if !s.IsCompared {
 			others = append(others, s.Name)
+		} else if s.Before != nil && s.Before.Name != s.Name {
+			lines = append(lines, line("NOTE", s.Name+" is compared with the earlier "+s.Before.Name+"."))
 		}
 	}
 	if others != nil {

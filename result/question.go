@@ -10,10 +10,12 @@ import (
 type Question struct {
 	// Loads holds the peak rate of each open-loop workload in ops/s, and that of each application in requests/s.
 	// A workload whose pace the system chooses has its load factor instead.
-	Loads    map[string]float64 `json:"loads"`
-	Events   []string           `json:"events,omitempty"` // those that are not turned off
-	Duration float64            `json:"duration_s"`       // measured time
-	Warmup   float64            `json:"warmup_s"`
+	Loads map[string]float64 `json:"loads"`
+	// Replays holds a hash of the file of each workload that replays one.
+	Replays  map[string]string `json:"replays,omitempty"`
+	Events   []string          `json:"events,omitempty"` // those that are not turned off
+	Duration float64           `json:"duration_s"`       // measured time
+	Warmup   float64           `json:"warmup_s"`
 }
 
 // Differs reports whether q and other are known to differ. A result from an earlier version of the simulator has

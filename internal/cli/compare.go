@@ -43,8 +43,8 @@ func (m *Main) compareCommand() *cobra.Command {
 		Short: "Compare two results, or a branch with its base, and explain what changed",
 		Long: `Compare two results. Each argument is either a scenario or a saved result (a
 directory from "run --out" or a file from "run --format json"). Flags such as --set
-and --load apply to each scenario. Both sides use the same seeds: those of the saved
-result, or else those of AFTER. Baselines are paired, and other strategies by name.
+and --load apply to each scenario. The systems are compared on the same seeds: those
+of the saved result, or else of AFTER. Baselines are paired, other strategies by name.
 
 A change to the system is compared by latency, errors, data loss, the use of every
 resource, the monthly cost, and the recovery from the loss of a primary, its host
@@ -207,7 +207,7 @@ func (m *Main) compareSides(
 			continue
 		}
 		t := lab.AsWritten(s)
-		if other := both[1-i]; other != nil {
+		if other := sides[1-i].result; other != nil {
 			t.Seed, t.Seeds = other.Seeds[0], len(other.Seeds)
 		}
 		r, err := lab.New(m.labOptions(files[i], f.quiet, options)).RunOne(ctx, t)

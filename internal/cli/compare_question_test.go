@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 	"testing"
@@ -52,6 +53,7 @@ func TestSystemAndQuestion(t *testing.T) {
 	const scan = `event.scan = { at = "100ms", do = "slow-command", node = "primary 0", block_time = "20ms" }` + "\n"
 	crashes := edited(orders, "slo = [", recovery) + crash
 	missed := edited(lookups, "50ms\"]", "100us\"]")
+	idle := edited(lookups, "0.05", "1")
 	sharded := edited(lookups, "primaries = 1", "primaries = 3")
 	batches := edited(lookups, `kind = "keys"`, `kind = "batch", size = 1`)
 	quick := []string{"higher forecast", "first strategies", "event never happens", "miss gets worse"}
@@ -76,6 +78,10 @@ func TestSystemAndQuestion(t *testing.T) {
 		{"workload removed", lookups + second, lookups, warned, result.LoadLowered},
 		{"workload added", lookups, lookups + edited(second, "1k/s", "3k/s"), failed, ""},
 		{"batches are split", edited(batches, "size = 1", "size = 10", "3k/s", "300/s"), batches, failed, ""},
+		{"batches are split and grow", edited(batches, "size = 1", "size = 10", "3k/s", "300/s"),
+			edited(batches, "3k/s", "3300/s"), failed, ""},
+		{"load steps down", idle, edited(idle, `"3k/s"`, `"3k/s", steps = [{ at = "100ms", rate = "300/s" }]`),
+			warned, result.QuestionEasier},
 		{"hot key", sharded, edited(sharded, "1000", "1000, popularity = 'hot-key(0.9)'"), failed, ""},
 
 		{"new crash test", orders, crashes, passed, ""},
@@ -91,6 +97,10 @@ func TestSystemAndQuestion(t *testing.T) {
 			result.QuestionEasier},
 		{"longer stall", lookups + stall, lookups + edited(stall, "20ms", "25ms"), passed, ""},
 		{"new slow command", lookups, lookups + scan, failed, ""},
+		{"stall becomes a command", lookups + edited(stall, "20ms", "1ms"),
+			lookups + edited(stall, `"stall"`, `"slow-command"`), failed, result.QuestionEasier},
+		{"default limit is loosened", lookups, edited(lookups, "slo = [", "slo = ['errors.rate < 90%', "), warned,
+			result.ThresholdLoosened},
 		{"longer run", lookups, edited(lookups, "300ms", "600ms"), passed, ""},
 		{"longer crash test", crashes, edited(crashes, "8s", "16s"), passed, ""},
 		{"longer run dilutes a limit", lookups + stall, edited(lookups, "300ms", "9s") + stall, warned,
@@ -154,6 +164,32 @@ func TestRequestRateIsTheQuestion(t *testing.T) {
 	if w := warningsOf(c); len(w) != 1 || w[0].Kind != result.LoadLowered || w[0].After != 0.5 {
 		t.Errorf("got the warnings %+v, want one about half of the load", w)
 	}
+}
+
+// The base is judged on its own seeds, so a miss that other seeds bring is new.
+func TestOtherSeedsBringAMiss(t *testing.T) {
+	limited := edited(lookups, "p99 < 50ms", "throughput > 3k/s")
+	bySeed := map[int]string{}
+	for seed := 1; len(bySeed) < 2; seed++ {
+		text := fmt.Sprintf("seed = %d\n%s", seed, limited)
+		bySeed[call("run", write(t, t.TempDir(), "a.toml", text)).status] = text
+	}
+	compareTexts(t, result.StatusFailed, bySeed[int(exitPassed)], bySeed[int(exitFailed)], "")
+}
+
+func TestSettingExcusesNoOtherReplay(t *testing.T) {
+	const replay = `duration = "300ms"
+cluster.primaries = 1
+node.costs.speed = 0.05
+workload.r = { kind = "recorded", file = "t.csv", loop = true }
+`
+	version := func(text, interval string) string {
+		dir := t.TempDir()
+		write(t, dir, "t.csv", "time,command,key\n0,get,a\n"+interval+",get,b\n")
+		return write(t, dir, "s.toml", text+replay)
+	}
+	const accepted = "node.maxclients = 9000\naccept.'set node.maxclients' = '9000'\n"
+	wantChanges(t, result.StatusFailed, "--no-failures "+version("", "0.001")+" "+version(accepted, "0.0004"))
 }
 
 // The base has no node for the new fault, so it keeps its own question.

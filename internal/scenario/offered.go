@@ -2,6 +2,7 @@ package scenario
 
 import (
 	"cmp"
+	"encoding/hex"
 	"math"
 	"slices"
 	"time"
@@ -276,12 +277,17 @@ func (s *Settings) MeanShareOfPeak(w *Workload) float64 {
 
 // Question summarizes what s is asked to withstand.
 func (s *Settings) Question() result.Question {
-	q := result.Question{Loads: map[string]float64{}, Duration: s.Duration.Seconds(), Warmup: s.Warmup.Seconds()}
+	q := result.Question{Loads: map[string]float64{}, Replays: map[string]string{},
+		Duration: s.Duration.Seconds(), Warmup: s.Warmup.Seconds()}
 	for _, t := range s.Traffic() {
 		q.Loads[t.Workload] = t.RequestRate
 	}
 	for i := range s.Workloads {
-		switch w := &s.Workloads[i]; {
+		w := &s.Workloads[i]
+		if w.Recording != nil {
+			q.Replays[w.Name] = hex.EncodeToString(w.Recording.Hash[:8])
+		}
+		switch {
 		case s.ApplicationOf(w.Name) != nil:
 		case w.IsClosedLoop() || w.Kind.Info().Periodic:
 			q.Loads[w.Name] = s.LoadFactor()

@@ -206,7 +206,8 @@ func openChanges(c *result.Changes) (all []change) {
 // causesOf returns the settings that explain what the runs of s show, or nil if a recording may explain some of it.
 func causesOf(s *result.StrategyChanges) []result.SettingChange {
 	addsWork := func(p *pair) bool { return p.blame(nil) != nil }
-	if !s.IsCompared || s.OnlyTraffic || slices.ContainsFunc(pairsOf(s.Before.Traffic, s.After.Traffic), addsWork) {
+	if !s.IsCompared || s.OnlyTraffic || !maps.Equal(s.Before.Question.Replays, s.After.Question.Replays) ||
+		slices.ContainsFunc(pairsOf(s.Before.Traffic, s.After.Traffic), addsWork) {
 		return nil
 	}
 	return s.Causes

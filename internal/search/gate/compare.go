@@ -16,7 +16,8 @@ import (
 // A comparer holds what applies to every metric of two results.
 type comparer struct {
 	compare.Method
-	currencies [2]string // before and after
+	currencies   [2]string // before and after
+	areScenarios bool      // the versions are files, so a miss with the later seeds is what every run will show
 }
 
 // Options configure a comparison.
@@ -86,8 +87,9 @@ func compareResults(before, after *result.Result, o Options, retests map[string]
 	// Two saved results cannot be aligned, and other names draw other random numbers from the same seeds.
 	paired := slices.Equal(before.Seeds, after.Seeds) && !scenario.OnlyNamesDiffer(earlier, later)
 	k := comparer{
-		Method:     compare.Method{Mean: compare.StudentMean, Tolerance: o.Tolerance, Paired: paired},
-		currencies: [2]string{before.Currency, after.Currency},
+		Method:       compare.Method{Mean: compare.StudentMean, Tolerance: o.Tolerance, Paired: paired},
+		currencies:   [2]string{before.Currency, after.Currency},
+		areScenarios: retests != nil,
 	}
 	if before.Auto != nil || after.Auto != nil {
 		k.Mean = compare.AnytimeMean
@@ -140,9 +142,12 @@ func (k *comparer) compareSystems(s *result.StrategyChanges, own *result.Strateg
 			s.Causes = append(s.Causes, c)
 		}
 	}
+	systems := *k
+	systems.Paired = k.Paired || r.outcome != nil // A retest has the later seeds.
 	s.Offered = [2]float64{s.Before.Offered, s.After.Offered}
-	s.NewFindings, s.ResolvedFindings = k.findingsWithout(s.After, s.Before), k.findingsWithout(s.Before, s.After)
-	s.Metrics = k.metrics(s.Before, s.After)
+	s.NewFindings = systems.findingsWithout(s.After, s.Before)
+	s.ResolvedFindings = systems.findingsWithout(s.Before, s.After)
+	s.Metrics = systems.metrics(s.Before, s.After)
 	judgeTraffic(s, &own.Data)
 	dropRepeatedForecasts(s)
 }

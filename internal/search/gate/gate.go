@@ -81,7 +81,7 @@ func Judge(ctx context.Context, l *lab.Lab, scenarios [2]*scenario.Scenario, res
 		if !m.isCompared {
 			continue
 		}
-		r, err := runRetest(ctx, l, scenarios, m, results[1].Seeds)
+		r, err := runRetest(ctx, l, scenarios, m, results)
 		if err != nil {
 			return nil, err
 		}

@@ -43,8 +43,8 @@ func (k *comparer) misses(was, is limits) (all []result.Miss) {
 		all = append(all, m)
 	}
 	for _, t := range is.thresholds {
-		// With other seeds, one unlucky run is enough to miss a default, so that is no evidence of a change.
-		mayBeChance := !k.Paired && t.IsDefault && (t.N < 2 || t.FailedSeeds < t.N)
+		// Between saved results with other seeds, one unlucky run is enough to miss a default.
+		mayBeChance := !k.Paired && !k.areScenarios && t.IsDefault && (t.N < 2 || t.FailedSeeds < t.N)
 		isInherited := slices.ContainsFunc(was.thresholds, func(old result.Threshold) bool {
 			if old.AtPeak && t.AtPeak { // The peak may have moved.
 				old.Quantity.Window = t.Quantity.Window
@@ -94,14 +94,24 @@ func (k *comparer) isFurther(c result.Condition, before, after []float64) bool {
 	return (c.IsUpperBound() || c.Op.IsGreater()) && change.Verdict == result.IsWorse && -change.Gain > change.Allowance
 }
 
-// loosened warns of a strategy that may now miss the SLO, and of each stated threshold that the later version does
-// not imply.
+// loosened warns of a strategy that may now miss the SLO, and of each threshold that the later version does not
+// imply. A default counts only if a stated limit has replaced it.
 func loosened(was, is limits) (all []result.ChangeWarning) {
 	if was.outcome != nil && was.outcome.Expect == result.ExpectPass && is.outcome.Expect != result.ExpectPass {
 		all = append(all, result.ChangeWarning{Kind: result.MissAllowed, Subject: is.outcome.Name,
 			Replacement: string(is.outcome.Expect)})
 	}
 	before, after := was.stated, is.stated
+	isReplacedDefault := func(t result.Threshold) bool {
+		return t.IsDefault && is.outcome.Expect == result.ExpectPass &&
+			slices.ContainsFunc(after, func(u result.Threshold) bool { return u.Quantity.Equal(t.Quantity) }) &&
+			!slices.ContainsFunc(is.thresholds, func(u result.Threshold) bool { return u.Expr == t.Expr })
+	}
+	for _, t := range was.thresholds {
+		if isReplacedDefault(t) {
+			before = append(slices.Clip(before), t)
+		}
+	}
 	for _, t := range before {
 		if slices.ContainsFunc(after, func(u result.Threshold) bool { return u.Implies(t.Condition) }) {
 			continue

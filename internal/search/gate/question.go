@@ -19,11 +19,12 @@ import (
 type retest struct {
 	variant   scenario.Variant // of the earlier scenario; it asks the later question only if there is an outcome
 	outcome   *result.Strategy // nil if the questions are the same, or if the earlier system cannot run the later one
-	isChanged bool             // the files ask different questions, apart from the duration that they default to
+	isChanged bool             // the files ask different questions, apart from their seeds and default durations
 }
 
 // runRetest runs the earlier strategy of m on the question of the later one, with its seeds and its duration.
-func runRetest(ctx context.Context, l *lab.Lab, scenarios [2]*scenario.Scenario, m match, seeds []uint64,
+func runRetest(ctx context.Context, l *lab.Lab, scenarios [2]*scenario.Scenario, m match,
+	results [2]*result.Result,
 ) (retest, error) {
 	version := func(s *scenario.Scenario, name string) diff.Version {
 		i := slices.IndexFunc(s.Strategies, func(st scenario.Strategy) bool { return st.Name == name })
@@ -31,7 +32,8 @@ func runRetest(ctx context.Context, l *lab.Lab, scenarios [2]*scenario.Scenario,
 	}
 	v := diff.Ask(version(scenarios[0], m.was.Name), version(scenarios[1], m.is.Name))
 	r := retest{variant: scenario.Variant{Base: v.Base}, isChanged: v.Patch != nil || v.WithoutWorkloads != nil}
-	if !r.isChanged && m.was.Question.Duration == m.is.Question.Duration {
+	seeds := results[1].Seeds
+	if !r.isChanged && m.was.Question.Duration == m.is.Question.Duration && slices.Equal(results[0].Seeds, seeds) {
 		return r, nil
 	}
 	// The findings depend on the SLO, but the later one may name a workload that the earlier version lacks.
@@ -74,7 +76,7 @@ func questionWarnings(s *result.StrategyChanges, own *result.Strategy) (all []re
 	}
 	isEased := func(m result.MetricChange) bool {
 		mayEase := func(c result.SettingChange) bool { return mayAskLess(patch.Path(c.Path), own, &m) }
-		return looksBetter(m) && slices.ContainsFunc(s.Conditions, mayEase)
+		return looksEasier(m) && slices.ContainsFunc(s.Conditions, mayEase)
 	}
 	if i := slices.IndexFunc(s.Effects, isEased); i >= 0 && all == nil {
 		all = append(all, result.ChangeWarning{Kind: result.QuestionEasier, Subject: s.Effects[i].Quantity})
@@ -127,10 +129,11 @@ func otherPeriod(was, is result.Question, asked result.Asked) (all []result.Chan
 	return all
 }
 
-// looksBetter reports whether callers fare better by more than the tolerance. A share of a resource does not count,
-// because an outage leaves resources idle.
-func looksBetter(m result.MetricChange) bool {
+// looksEasier reports whether callers ask for less or fare better, by more than the tolerance. A share of a resource
+// does not count, because an outage leaves resources idle.
+func looksEasier(m result.MetricChange) bool {
 	felt := []metric.Topic{metric.AboutOutage, metric.AboutErrors, metric.AboutDataLoss, metric.AboutLatency}
 	allowance := math.Abs(float64(m.Limit) - m.Before.Mean)
-	return m.Verdict == result.IsBetter && slices.Contains(felt, m.Topic) && m.Before.Mean-m.After.Mean > allowance
+	isEasier := m.Verdict == result.FollowsOfferedLoad || m.Verdict == result.IsBetter && slices.Contains(felt, m.Topic)
+	return isEasier && m.Before.Mean-m.After.Mean > allowance
 }
