@@ -367,7 +367,7 @@ func (s *search) ranked() (listed []*Candidate) {
 		isNeedless := slices.ContainsFunc(all, func(part *Candidate) bool {
 			return part != c && part.isPartOf(c) && !s.achievesMore(c, part)
 		})
-		// Readers want to see that the obvious fix was tried, and why one that meets the SLO is not recommended.
+		// Always list single mitigations and refuted options, so that the report can show why they were rejected.
 		if len(c.Proposals) == 1 || c.Result.IsRefuted() {
 			listed = append(listed, c)
 		} else if c.Result.Improves && !isNeedless && combinations[c.Result.SLO.Verdict] < maxCombinations {

@@ -207,9 +207,10 @@ func TestBaseOfShallowClone(t *testing.T) {
 	}
 }
 
-// calibrated returns a scenario that names a calibration, for which latency is a valid text.
+// calibrated returns the text of a scenario that reads the named calibration file.
 func calibrated(name string) string { return "calibration = '" + name + "'\n" + carts }
 
+// latency is the content of a valid calibration file.
 const latency = "network.latency = '70us'\n"
 
 // A filter stands in for Git LFS, which would download each file.

@@ -17,7 +17,7 @@ import (
 
 // The names in this file start at the top-level directory, unless a comment says otherwise.
 
-// disk returns the files of t that are on disk. For a commit, these are the ones that were checked out.
+// disk returns the directory that holds the files of t. For a commit, it has only the files checked out so far.
 func (t *Tree) disk() confine.Dir { return confine.Dir(t.Path(t.top)) }
 
 // diskPath returns the path of a file for the operating system.

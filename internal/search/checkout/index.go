@@ -39,7 +39,7 @@ func (x index) add(name string, mode fs.FileMode) {
 	x[dir].children = append(x[dir].children, fs.FileInfoToDirEntry(x[name]))
 }
 
-// An entry is the [fs.FileInfo] of a file in an index, which knows only its name and type.
+// An entry implements [fs.FileInfo] for a file in Git's index. It reports only the file's name and type.
 type entry struct {
 	name     string
 	mode     fs.FileMode

@@ -33,7 +33,7 @@ type change struct {
 // A change is accepted by its own line, or by a line for each of the settings that cause it. The lines that are
 // offered are whichever are fewer.
 func decide(c *result.Changes) {
-	var effects []result.Approval // the missing lines, for which those of causes can stand
+	var effects []result.Approval // missing approvals that the lines for settings could replace
 	var causes []change
 	for _, group := range byName(acceptByCauses(c, openChanges(c))) {
 		a := approval(c, group[0])
@@ -81,7 +81,8 @@ func causeChanges(ch change) (all []change) {
 	return all
 }
 
-// acceptByCauses accepts the changes whose causes all have a line, and returns the others.
+// acceptByCauses accepts a change if every setting that causes it has an accept line. It returns the changes that
+// remain open.
 func acceptByCauses(c *result.Changes, changes []change) (open []change) {
 	for _, ch := range changes {
 		var given []result.Approval

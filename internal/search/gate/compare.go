@@ -120,8 +120,8 @@ func compareResults(before, after *result.Result, o Options, retests map[string]
 	return c
 }
 
-// compareSystems adds the findings, the metrics and the traffic of a strategy to s, given its changed settings. Its
-// earlier version has the outcome own on its own question.
+// compareSystems adds the findings, the metrics and the traffic of a strategy to s, given its changed settings. The
+// argument own is the earlier version's outcome on its original question.
 func (k *comparer) compareSystems(s *result.StrategyChanges, own *result.Strategy, settings []result.SettingChange,
 	retests map[string]retest,
 ) {

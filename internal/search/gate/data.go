@@ -32,7 +32,7 @@ func (k keyspacePair) change(kind result.TrafficChangeKind, fails bool, before, 
 func dataChanges(own, was, is *result.Data, applications []*pair, known []result.TrafficChange,
 ) (all []result.TrafficChange) {
 	pairs := matchKeyspaces(was.Keyspaces, is.Keyspaces, applications)
-	// add adds the changes to some keys, unless a change of the given kinds says more about them.
+	// add appends each change, unless its key pattern already has a failure of one of the given kinds.
 	add := func(changes []result.TrafficChange, explanations ...result.TrafficChangeKind) {
 		for _, c := range changes {
 			explains := func(other result.TrafficChange) bool {

@@ -63,7 +63,8 @@ func settingsOf(settings []result.Setting, strategy string) (all []result.Settin
 	return append(slices.DeleteFunc(all, isReplaced), own...)
 }
 
-// isSetBy reports whether v makes the change c, by setting its value or by turning off its event or its workload.
+// isSetBy reports whether the variant v overrides the setting of c, or turns off the event or workload that the
+// setting belongs to.
 func isSetBy(v scenario.Variant, c result.SettingChange) bool {
 	path := patch.Path(c.Path)
 	keys := path.Keys()

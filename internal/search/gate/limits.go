@@ -37,7 +37,7 @@ func limitsOf(r *result.Result, s *result.Strategy) limits {
 }
 
 // misses returns everything that keeps the later version from passing. A miss is new unless the earlier version has it
-// on its own question, and is no better.
+// on its own question, and the later version is no worse.
 func (k *comparer) misses(was, is limits) (all []result.Miss) {
 	if m, ok := missOfSLO(was.outcome, is.outcome); ok {
 		all = append(all, m)
@@ -60,7 +60,7 @@ func (k *comparer) misses(was, is limits) (all []result.Miss) {
 	return all
 }
 
-// missOfSLO returns the miss that no threshold shows: a run that ends too early, or a miss that is expected in vain.
+// missOfSLO returns a miss that has no threshold: a run that ends too early, or an unconfirmed expect = "miss".
 func missOfSLO(was, is *result.Strategy) (m result.Miss, ok bool) {
 	switch {
 	case is.Expect == result.ExpectMiss && is.Outcome() != result.Pass:
@@ -94,8 +94,8 @@ func (k *comparer) isFurther(c result.Condition, before, after []float64) bool {
 	return (c.IsUpperBound() || c.Op.IsGreater()) && change.Verdict == result.IsWorse && -change.Gain > change.Allowance
 }
 
-// loosened warns of a strategy that may now miss the SLO, and of each threshold that the later version does not
-// imply. A default counts only if a stated limit has replaced it.
+// loosened returns a warning if the strategy is now allowed to miss the SLO, and one for each threshold that was
+// removed or relaxed. A default threshold counts only if a stated one has replaced it.
 func loosened(was, is limits) (all []result.ChangeWarning) {
 	if was.outcome != nil && was.outcome.Expect == result.ExpectPass && is.outcome.Expect != result.ExpectPass {
 		all = append(all, result.ChangeWarning{Kind: result.MissAllowed, Subject: is.outcome.Name,

@@ -56,7 +56,7 @@ func runRetest(ctx context.Context, l *lab.Lab, scenarios [2]*scenario.Scenario,
 }
 
 // questionWarnings returns the warnings about a question that has become easier, or that uses up the headroom.
-// The earlier version has the outcome own on its own question.
+// The argument own is the earlier version's outcome on its original question.
 func questionWarnings(s *result.StrategyChanges, own *result.Strategy) (all []result.ChangeWarning) {
 	was, is := own.Question, s.After.Question
 	if s.Question == result.SharedQuestion { // Its loads leave out changes to the system, such as larger batches.
@@ -88,8 +88,8 @@ func questionWarnings(s *result.StrategyChanges, own *result.Strategy) (all []re
 	return all
 }
 
-// mayAskLess reports whether a setting of the question can make the test easier by improving m. More load and a new
-// event cannot. A longer run dilutes every rate and percentile, which matters only if the SLO limits it.
+// mayAskLess reports whether a setting of the question can make the test easier by improving m. It assumes that more
+// load and new events cannot. A longer run dilutes every rate and percentile, which matters only if the SLO limits m.
 func mayAskLess(setting patch.Path, own *result.Strategy, m *result.MetricChange) bool {
 	switch keys := setting.Keys(); {
 	case keys[0] == "event":
