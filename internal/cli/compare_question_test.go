@@ -53,6 +53,7 @@ func TestSystemAndQuestion(t *testing.T) {
 	const scan = `event.scan = { at = "100ms", do = "slow-command", node = "primary 0", block_time = "20ms" }` + "\n"
 	crashes := edited(orders, "slo = [", recovery) + crash
 	missed := edited(lookups, "50ms\"]", "100us\"]")
+	frozen := lookups + edited(stall, `"stall"`, `"freeze"`, "block_time", "for")
 	idle := edited(lookups, "0.05", "1")
 	sharded := edited(lookups, "primaries = 1", "primaries = 3")
 	batches := edited(lookups, `kind = "keys"`, `kind = "batch", size = 1`)
@@ -95,6 +96,8 @@ func TestSystemAndQuestion(t *testing.T) {
 			result.EventRemoved},
 		{"event in the warm-up", lookups + stall, edited(lookups, `up = "50ms`, `up = "200ms`) + stall, warned,
 			result.QuestionEasier},
+		{"new event ends a fault", frozen, frozen + `event.r = { at = "101ms", do = "resume", node = "primary 0" }`,
+			warned, result.QuestionEasier},
 		{"longer stall", lookups + stall, lookups + edited(stall, "20ms", "25ms"), passed, ""},
 		{"new slow command", lookups, lookups + scan, failed, ""},
 		{"stall becomes a command", lookups + edited(stall, "20ms", "1ms"),

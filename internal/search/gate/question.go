@@ -88,12 +88,13 @@ func questionWarnings(s *result.StrategyChanges, own *result.Strategy) (all []re
 	return all
 }
 
-// mayAskLess reports whether a setting of the question can make the test easier by improving m. It assumes that more
-// load and new events cannot. A longer run dilutes every rate and percentile, which matters only if the SLO limits m.
+// mayAskLess reports whether a setting of the question can make the test easier by improving m. More load cannot. An
+// event can if the earlier version has any, because even a new one may end a fault sooner. A longer run dilutes every
+// rate and percentile, which matters only if the SLO limits m.
 func mayAskLess(setting patch.Path, own *result.Strategy, m *result.MetricChange) bool {
 	switch keys := setting.Keys(); {
 	case keys[0] == "event":
-		return slices.Contains(own.Question.Events, keys[1])
+		return len(own.Question.Events) > 0
 	case setting == "duration":
 		return own.SLO.Find(result.QuantityOf(m.Metric)) != nil
 	}
