@@ -52,10 +52,8 @@ type StrategyChanges struct {
 	Question Asked `json:"question"`
 	// Effects compares the first system on its own question and on the second one. Only the SLO judges them.
 	Effects []MetricChange `json:"question_effects,omitempty"`
-	// The changed settings that apply to the strategy are in Conditions if both systems were given them, and else in
-	// Causes.
-	Conditions []SettingChange `json:"conditions,omitempty"`
-	Causes     []SettingChange `json:"causes,omitempty"`
+	// Causes lists the changed settings that apply to the strategy, apart from those that both systems were given.
+	Causes []SettingChange `json:"causes,omitempty"`
 
 	Offered          [2]float64     `json:"offered_load"`      // open-loop ops/s, before and after
 	Metrics          []MetricChange `json:"metrics"`           // those that either result has, most serious first

@@ -57,6 +57,7 @@ func TestSystemAndQuestion(t *testing.T) {
 	idle := edited(lookups, "0.05", "1")
 	sharded := edited(lookups, "primaries = 1", "primaries = 3")
 	batches := edited(lookups, `kind = "keys"`, `kind = "batch", size = 1`)
+	stepped := edited(lookups, "300ms", "4s", `"3k/s"`, `"3k/s", steps = [{ at = "1s", rate = "5k/s" }]`)
 	quick := []string{"higher forecast", "first strategies", "event never happens", "miss gets worse"}
 	for _, test := range []struct {
 		name, before, after string
@@ -83,6 +84,8 @@ func TestSystemAndQuestion(t *testing.T) {
 			edited(batches, "3k/s", "3300/s"), failed, ""},
 		{"load steps down", idle, edited(idle, `"3k/s"`, `"3k/s", steps = [{ at = "100ms", rate = "300/s" }]`),
 			warned, result.QuestionEasier},
+		{"more load before a step", stepped, edited(stepped, "3k/s", "4900/s"), passed, ""},
+		{"less load before a step", stepped, edited(stepped, "3k/s", "300/s"), warned, result.QuestionEasier},
 		{"hot key", sharded, edited(sharded, "1000", "1000, popularity = 'hot-key(0.9)'"), failed, ""},
 
 		{"new crash test", orders, crashes, passed, ""},

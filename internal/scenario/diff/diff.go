@@ -122,7 +122,8 @@ func hasSamePattern(a, b *scenario.Workload) bool {
 
 // hasSameSchedule reports whether the rates of two workloads change in the same way over time.
 func hasSameSchedule(a, b *scenario.Workload) bool {
-	return reflect.DeepEqual([]any{a.Steps, a.Ramp, a.OnOff}, []any{b.Steps, b.Ramp, b.OnOff})
+	startsAlike := !a.HasSchedule() || math.Abs(a.Rate-b.Rate) <= rounding*a.Rate
+	return startsAlike && reflect.DeepEqual([]any{a.Steps, a.Ramp, a.OnOff}, []any{b.Steps, b.Ramp, b.OnOff})
 }
 
 // workload returns the workload of s with the given name, or nil.

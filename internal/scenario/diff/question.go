@@ -22,28 +22,53 @@ var (
 	occasionKeys = []patch.Path{"at", "when", "after", "of", "delay", "node", "nodes"} // of a planned event
 )
 
-// Ask returns the variant in which the system of before faces the question of after. Both must use the same names
-// for their workloads and events. The variant changes nothing if they ask the same question.
+// A Question is what one version needs in order to face the question of another.
+type Question struct {
+	Variant scenario.Variant
+	// IsReshaped reports whether a schedule, the warm-up or the events that were already tested have changed. Unlike a
+	// rate, a duration or a first event, these can ask more or less, and only a run shows which.
+	IsReshaped bool
+
+	paths []patch.Path // the settings and tables that Variant replaces
+}
+
+// IsChanged reports whether the versions ask different questions.
+func (q Question) IsChanged() bool { return q.paths != nil }
+
+// Covers reports whether the setting at path belongs to a part of the question that has changed.
+func (q Question) Covers(path patch.Path) bool {
+	return slices.ContainsFunc(q.paths, func(p patch.Path) bool { return p.Contains(path) })
+}
+
+// Ask returns the question of after, for the system of before. Both must use the same names for their workloads and
+// events.
 //
 // The popularity of keys stays with the system, because an application can make a key hot. So does what a recording
 // shows per request.
-func Ask(before, after Version) scenario.Variant {
+func Ask(before, after Version) Question {
 	was, is := &before.Strategy.Settings, &after.Strategy.Settings
 	c := copier{was: before.Scenario.Stated(before.Strategy.Name), is: after.Scenario.Stated(after.Strategy.Name)}
-	c.Base = before.Strategy.Name
+	c.Variant.Base = before.Strategy.Name
 	if was.Load != is.Load || was.HoldPeak != is.HoldPeak || was.Duration != is.Duration || was.Warmup != is.Warmup {
 		c.copy("", runKeys...)
+		c.IsReshaped = was.HoldPeak != is.HoldPeak || was.Warmup != is.Warmup
 	}
 	c.copyWorkloads(sides{new(was.ScaleLoad(is.LoadFactor() / was.LoadFactor())), is})
 	c.copyApplications(sides{was, is})
 	c.copyEvents(sides{was, is})
-	return c.Variant
+	return c.Question
 }
 
 // A copier builds a variant of one version from the settings that another states.
 type copier struct {
-	scenario.Variant
+	Question
 	was, is patch.Patch
+}
+
+// set gives a setting a value that the later version need not state.
+func (c *copier) set(path patch.Path, value any) {
+	c.Variant.Patch = c.Variant.Patch.Set(path, value)
+	c.paths = append(c.paths, path)
 }
 
 // copy takes the given settings of a table from the later version, unless both state the same.
@@ -59,16 +84,18 @@ func (c *copier) copy(table patch.Path, keys ...patch.Path) {
 		return
 	}
 	for _, key := range keys {
-		if path := table.Join(key); was.Touches(path) && !is.Touches(path) {
-			c.Patch = c.Patch.Set(path, patch.Default)
+		path := table.Join(key)
+		c.paths = append(c.paths, path)
+		if was.Touches(path) && !is.Touches(path) {
+			c.set(path, patch.Default)
 		}
 	}
 	for _, change := range was {
-		if is.Get(change.Path) == nil && !c.Patch.Touches(change.Path) {
-			c.Patch = c.Patch.Set(change.Path, patch.Default)
+		if is.Get(change.Path) == nil && !c.Variant.Patch.Touches(change.Path) {
+			c.set(change.Path, patch.Default)
 		}
 	}
-	c.Patch = append(c.Patch, is...)
+	c.Variant.Patch = append(c.Variant.Patch, is...)
 }
 
 // copyWorkloads takes the rates of the declared workloads. Both sides of v must have the same load factor.
@@ -79,12 +106,14 @@ func (c *copier) copyWorkloads(v sides) {
 		switch factor := v.rateFactor(was, is); {
 		case v.before.ApplicationOf(was.Name) != nil, factor < 1 && v.replacesLoad():
 		case is == nil:
-			c.WithoutWorkloads = append(c.WithoutWorkloads, was.Name)
+			c.Variant.WithoutWorkloads = append(c.Variant.WithoutWorkloads, was.Name)
+			c.paths = append(c.paths, patch.Workload(was.Name))
 		case factor != 1 && was.BatchSize() != is.BatchSize(): // The later rate is that of other batches.
 			rate := was.Rate / v.before.LoadFactor() * factor
-			c.Patch = c.Patch.Set(patch.Workload(was.Name).Join("rate"), patch.Rate(rate))
+			c.set(patch.Workload(was.Name).Join("rate"), patch.Rate(rate))
 		case factor != 1 || !hasSameSchedule(was, is):
 			c.copy(patch.Workload(was.Name), scheduleKeys...)
+			c.IsReshaped = c.IsReshaped || !hasSameSchedule(was, is)
 		}
 	}
 }
@@ -94,7 +123,7 @@ func (c *copier) copyApplications(v sides) {
 	for _, was := range v.before.Applications {
 		for _, is := range v.after.Applications {
 			if is.Name == was.Name && is.RequestRate != was.RequestRate {
-				c.Patch = c.Patch.Set(patch.Workload(was.Name).Join("request_rate"), patch.Rate(is.RequestRate))
+				c.set(patch.Workload(was.Name).Join("request_rate"), patch.Rate(is.RequestRate))
 			}
 		}
 	}
@@ -104,10 +133,12 @@ func (c *copier) copyApplications(v sides) {
 // is part of the system, and so is scaling out with the load.
 func (c *copier) copyEvents(v sides) {
 	isChosen := func(e *fault.Event) bool { return isCommand(e) || v.followsLoad(e) }
+	earlierPaths := len(c.paths)
 	for _, was := range v.before.Events {
 		is := event(v.after, was.Name)
 		if !was.When.Never() && !isChosen(&was) && (is == nil || isChosen(is)) {
-			c.Patch = c.Patch.Set(patch.Event(was.Name).Join("at"), "never")
+			c.set(patch.Event(was.Name).Join("at"), "never")
+			c.paths = append(c.paths, patch.Event(was.Name))
 		}
 	}
 	for _, is := range v.after.Events {
@@ -120,6 +151,9 @@ func (c *copier) copyEvents(v sides) {
 		default:
 			c.copy(table, c.keysOf(table)...)
 		}
+	}
+	if len(c.paths) > earlierPaths && v.before.Question().Events != nil { // Even a new event can end a fault sooner.
+		c.IsReshaped = true
 	}
 }
 

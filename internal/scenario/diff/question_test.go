@@ -41,8 +41,8 @@ func TestAsk(t *testing.T) {
 				t.Errorf("%v does not give the settings of %s with %+v", v.Patch, want.Name, test)
 			}
 		}
-		check(Ask(Version{s, baseline}, Version{s, both}), changed)
-		check(Ask(Version{s, changed}, Version{s, baseline}), baseline)
+		check(Ask(Version{s, baseline}, Version{s, both}).Variant, changed)
+		check(Ask(Version{s, changed}, Version{s, baseline}).Variant, baseline)
 	}
 }
 

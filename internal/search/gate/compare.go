@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"hotslot/internal/metric"
+	"hotslot/internal/patch"
 	"hotslot/internal/rule"
 	"hotslot/internal/run/compare"
 	"hotslot/internal/scenario"
@@ -70,10 +71,9 @@ func matchStrategies(before, after *result.Result) (all []match) {
 // for each later strategy that is compared.
 func compareResults(before, after *result.Result, o Options, retests map[string]retest) *result.Changes {
 	earlier, later := before.Scenario.Settings, after.Scenario.Settings
-	renamed := map[string]string{}
 	was, is := before.Strategies[before.Baseline].Name, after.Strategies[after.Baseline].Name
 	if before.Strategy(is) == nil && after.Strategy(was) == nil {
-		earlier, renamed[was] = renameStrategy(earlier, was, is), is
+		earlier = renameStrategy(earlier, was, is)
 	}
 	c := &result.Changes{
 		Schema:       result.ChangesSchema,
@@ -99,11 +99,10 @@ func compareResults(before, after *result.Result, o Options, retests map[string]
 		was, is := limitsOf(before, m.was), limitsOf(after, m.is)
 		s := result.StrategyChanges{Name: m.is.Name, After: m.is, Misses: k.misses(was, is), IsCompared: m.isCompared}
 		if m.isCompared {
-			settings := changedSettings(
-				settingsOf(earlier, cmp.Or(renamed[m.was.Name], m.was.Name)), settingsOf(later, m.is.Name))
+			settings := changedSettings(settingsOf(before, m.was), settingsOf(after, m.is))
 			k.compareSystems(&s, m.was, settings, retests)
 			s.Warnings = slices.Concat(lostSafeguards(&s, after.Model), incomparableMetrics(s.Metrics),
-				questionWarnings(&s, m.was))
+				questionWarnings(&s, m.was, retests[s.Name].question))
 		}
 		s.Warnings = append(loosened(was, is), s.Warnings...)
 		c.Strategies = append(c.Strategies, s)
@@ -136,9 +135,7 @@ func (k *comparer) compareSystems(s *result.StrategyChanges, own *result.Strateg
 		s.Question, s.Effects = result.SharedQuestion, k.metrics(own, s.Before)
 	}
 	for _, c := range settings {
-		if isSetBy(r.variant, c) {
-			s.Conditions = append(s.Conditions, c)
-		} else {
+		if !r.question.Covers(patch.Path(c.Path)) {
 			s.Causes = append(s.Causes, c)
 		}
 	}

@@ -94,7 +94,7 @@ func Judge(ctx context.Context, l *lab.Lab, scenarios [2]*scenario.Scenario, res
 			continue
 		}
 		changes, err := l.CompareRecoveries(ctx, [2]lab.Version{
-			{Scenario: scenarios[0], Variant: retests[s.Name].variant},
+			{Scenario: scenarios[0], Variant: retests[s.Name].question.Variant},
 			{Scenario: scenarios[1], Variant: scenario.Variant{Base: s.Name}},
 		}, c.Tolerance)
 		if err != nil {

@@ -4,8 +4,6 @@ import (
 	"slices"
 	"strings"
 
-	"hotslot/internal/patch"
-	"hotslot/internal/scenario"
 	"hotslot/result"
 )
 
@@ -46,10 +44,10 @@ func renameStrategy(settings []result.Setting, from, to string) []result.Setting
 
 // settingsOf returns the settings that apply to one strategy, by their paths within it. Those in [vary] come
 // with the whole list of their values.
-func settingsOf(settings []result.Setting, strategy string) (all []result.Setting) {
+func settingsOf(r *result.Result, strategy *result.Strategy) (all []result.Setting) {
 	var own []result.Setting
-	for _, s := range settings {
-		if path, ok := strings.CutPrefix(s.Path, "strategy."+strategy+"."); ok && path != "expect" {
+	for _, s := range r.Scenario.Settings {
+		if path, ok := strings.CutPrefix(s.Path, "strategy."+strategy.Name+"."); ok && path != "expect" {
 			own = append(own, result.Setting{Path: path, Value: s.Value})
 		} else if path, ok := strings.CutPrefix(s.Path, "vary."); ok {
 			own = append(own, result.Setting{Path: path, Value: s.Value})
@@ -61,16 +59,4 @@ func settingsOf(settings []result.Setting, strategy string) (all []result.Settin
 		return slices.ContainsFunc(own, func(o result.Setting) bool { return o.Path == s.Path })
 	}
 	return append(slices.DeleteFunc(all, isReplaced), own...)
-}
-
-// isSetBy reports whether the variant v overrides the setting of c, or turns off the event or workload that the
-// setting belongs to.
-func isSetBy(v scenario.Variant, c result.SettingChange) bool {
-	path := patch.Path(c.Path)
-	keys := path.Keys()
-	if len(keys) < 3 {
-		return v.Patch.Touches(path)
-	}
-	return v.Patch.Touches(path) || keys[0] == "workload" && slices.Contains(v.WithoutWorkloads, keys[1]) ||
-		v.Patch.Get(patch.Key(keys[0], keys[1], "at")) == "never"
 }

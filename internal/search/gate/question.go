@@ -17,7 +17,7 @@ import (
 
 // A retest is a run of the earlier system on the later question.
 type retest struct {
-	variant   scenario.Variant // of the earlier scenario; it asks the later question only if there is an outcome
+	question  diff.Question    // changes nothing unless there is an outcome
 	outcome   *result.Strategy // nil if the questions are the same, or if the earlier system cannot run the later one
 	isChanged bool             // the files ask different questions, apart from their seeds and default durations
 }
@@ -30,18 +30,18 @@ func runRetest(ctx context.Context, l *lab.Lab, scenarios [2]*scenario.Scenario,
 		i := slices.IndexFunc(s.Strategies, func(st scenario.Strategy) bool { return st.Name == name })
 		return diff.Version{Scenario: s, Strategy: &s.Strategies[i]}
 	}
-	v := diff.Ask(version(scenarios[0], m.was.Name), version(scenarios[1], m.is.Name))
-	r := retest{variant: scenario.Variant{Base: v.Base}, isChanged: v.Patch != nil || v.WithoutWorkloads != nil}
+	q := diff.Ask(version(scenarios[0], m.was.Name), version(scenarios[1], m.is.Name))
+	r := retest{question: diff.Question{Variant: scenario.Variant{Base: m.was.Name}}, isChanged: q.IsChanged()}
 	seeds := results[1].Seeds
 	if !r.isChanged && m.was.Question.Duration == m.is.Question.Duration && slices.Equal(results[0].Seeds, seeds) {
 		return r, nil
 	}
 	// The findings depend on the SLO, but the later one may name a workload that the earlier version lacks.
-	v.Shared = patch.Set("slo", scenarios[1].Objectives)
-	t, err := lab.NewTrial(scenarios[0], v)
+	q.Variant.Shared = patch.Set("slo", scenarios[1].Objectives)
+	t, err := lab.NewTrial(scenarios[0], q.Variant)
 	if err != nil {
-		v.WithoutSLO = true
-		t, err = lab.NewTrial(scenarios[0], v)
+		q.Variant.WithoutSLO = true
+		t, err = lab.NewTrial(scenarios[0], q.Variant)
 	}
 	if err != nil {
 		return r, nil //nolint:nilerr // For example, a new fault hits a node that only the later version has.
@@ -50,14 +50,14 @@ func runRetest(ctx context.Context, l *lab.Lab, scenarios [2]*scenario.Scenario,
 	duration := time.Duration(math.Round(m.is.Question.Duration * float64(time.Second)))
 	outcomes, err := l.Outcomes(ctx, t.With(patch.Set("duration", duration)))
 	if err == nil && outcomes[0] != nil {
-		r.variant, r.outcome = v, result.Rounded(outcomes[0])
+		r.question, r.outcome = q, result.Rounded(outcomes[0])
 	}
 	return r, err
 }
 
 // questionWarnings returns the warnings about a question that has become easier, or that uses up the headroom.
 // The argument own is the earlier version's outcome on its original question.
-func questionWarnings(s *result.StrategyChanges, own *result.Strategy) (all []result.ChangeWarning) {
+func questionWarnings(s *result.StrategyChanges, own *result.Strategy, q diff.Question) (all []result.ChangeWarning) {
 	was, is := own.Question, s.After.Question
 	if s.Question == result.SharedQuestion { // Its loads leave out changes to the system, such as larger batches.
 		is.Loads = s.Before.Question.Loads
@@ -75,8 +75,9 @@ func questionWarnings(s *result.StrategyChanges, own *result.Strategy) (all []re
 		all = otherPeriod(was, is, s.Question)
 	}
 	isEased := func(m result.MetricChange) bool {
-		mayEase := func(c result.SettingChange) bool { return mayAskLess(patch.Path(c.Path), own, &m) }
-		return looksEasier(m) && slices.ContainsFunc(s.Conditions, mayEase)
+		// A longer run dilutes every rate and percentile, which matters only if the SLO limits them.
+		isDiluted := is.Duration > was.Duration && own.SLO.Find(result.QuantityOf(m.Metric)) != nil
+		return looksEasier(m) && (q.IsReshaped || isDiluted)
 	}
 	if i := slices.IndexFunc(s.Effects, isEased); i >= 0 && all == nil {
 		all = append(all, result.ChangeWarning{Kind: result.QuestionEasier, Subject: s.Effects[i].Quantity})
@@ -86,19 +87,6 @@ func questionWarnings(s *result.StrategyChanges, own *result.Strategy) (all []re
 			Before: own.Utilization(), After: s.After.Utilization()})
 	}
 	return all
-}
-
-// mayAskLess reports whether a setting of the question can make the test easier by improving m. More load cannot. An
-// event can if the earlier version has any, because even a new one may end a fault sooner. A longer run dilutes every
-// rate and percentile, which matters only if the SLO limits m.
-func mayAskLess(setting patch.Path, own *result.Strategy, m *result.MetricChange) bool {
-	switch keys := setting.Keys(); {
-	case keys[0] == "event":
-		return len(own.Question.Events) > 0
-	case setting == "duration":
-		return own.SLO.Find(result.QuantityOf(m.Metric)) != nil
-	}
-	return !slices.Contains([]patch.Path{"load", "rate", "read_rate", "request_rate"}, setting.Base())
 }
 
 // lowerLoad warns of the workloads whose load has fallen. If all of them have fallen alike, they share a warning.
