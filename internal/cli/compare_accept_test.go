@@ -142,7 +142,7 @@ strategy.b = {}
 		{"to_write = 1", "to_write = 0", `accept."node.min_replicas_to_write" = "0 replicas"`},
 		{"event.late", "#", `accept."event late" = "removed"`},
 		{"p99 < 20ms", "p99 < 1s", `accept."threshold p99 < 20ms" = "p99 < 1s"`},
-		{`, "errors.rate < 5%"`, "", `accept."threshold errors.rate < 5%" = "removed"`},
+		{`"p99 < 20ms", `, "", `accept."threshold p99 < 20ms" = "removed"`},
 		{"strategy.b", "#", `accept."strategy b" = "removed"`},
 		{"$100/", "100 EUR/", `accept.prices = "not comparable"`},
 		{`"20ms"`, `"19ms"`, `accept.duration = "19ms"`},

@@ -10,9 +10,9 @@ import (
 
 // limits holds the outcome of one strategy, and its thresholds.
 type limits struct {
-	outcome    *result.Strategy   // nil for the earlier version of a new strategy
-	thresholds []result.Threshold // those that it must meet
-	stated     []result.Threshold // those that the file has, even if expect allows it to miss them
+	outcome    *result.Strategy // nil for the earlier version of a new strategy
+	assertions []result.Threshold
+	thresholds []result.Threshold // the assertions and, unless expect allows a miss, the SLO
 }
 
 // limitsOf returns the limits of s, a strategy of r. References to the baseline get the same name in every result.
@@ -26,10 +26,7 @@ func limitsOf(r *result.Result, s *result.Strategy) limits {
 			all[i].Reference = &result.Reference{Quantity: t.Reference.Quantity}
 		}
 	}
-	l := limits{outcome: s, thresholds: all}
-	l.stated = slices.DeleteFunc(slices.Concat(s.SLO.Thresholds, all), func(t result.Threshold) bool {
-		return t.IsDefault || t.AtPeak
-	})
+	l := limits{outcome: s, assertions: all, thresholds: all}
 	if s.Expect == result.ExpectPass {
 		l.thresholds = slices.Concat(s.SLO.Thresholds, all)
 	}
@@ -94,36 +91,38 @@ func (k *comparer) isFurther(c result.Condition, before, after []float64) bool {
 	return (c.IsUpperBound() || c.Op.IsGreater()) && change.Verdict == result.IsWorse && -change.Gain > change.Allowance
 }
 
-// loosened returns a warning if the strategy is now allowed to miss the SLO, and one for each threshold that was
-// removed or relaxed. A default threshold counts only if a stated one has replaced it.
+// loosened returns a warning if the strategy is now allowed to miss the SLO, and one for each other threshold that was
+// removed or relaxed. Defaults come and go with the settings, so one counts only if the file has replaced it.
 func loosened(was, is limits) (all []result.ChangeWarning) {
+	before := was.thresholds
 	if was.outcome != nil && was.outcome.Expect == result.ExpectPass && is.outcome.Expect != result.ExpectPass {
 		all = append(all, result.ChangeWarning{Kind: result.MissAllowed, Subject: is.outcome.Name,
 			Replacement: string(is.outcome.Expect)})
+		before = was.assertions
 	}
-	before, after := was.stated, is.stated
-	isReplacedDefault := func(t result.Threshold) bool {
-		return t.IsDefault && is.outcome.Expect == result.ExpectPass &&
-			slices.ContainsFunc(after, func(u result.Threshold) bool { return u.Quantity.Equal(t.Quantity) }) &&
-			!slices.ContainsFunc(is.thresholds, func(u result.Threshold) bool { return u.Expr == t.Expr })
-	}
-	for _, t := range was.thresholds {
-		if isReplacedDefault(t) {
-			before = append(slices.Clip(before), t)
-		}
-	}
+	added := slices.DeleteFunc(slices.Clone(is.thresholds), func(t result.Threshold) bool {
+		isOld := slices.ContainsFunc(before, func(old result.Threshold) bool { return old.Expr == t.Expr })
+		return isOld || t.IsDefault || t.AtPeak
+	})
 	for _, t := range before {
-		if slices.ContainsFunc(after, func(u result.Threshold) bool { return u.Implies(t.Condition) }) {
-			continue
+		isKept := slices.ContainsFunc(is.thresholds, func(u result.Threshold) bool { return u.Implies(t.Condition) })
+		replacement := looserThan(t, added)
+		if !isKept && !t.AtPeak && (!t.IsDefault || replacement != "") {
+			all = append(all,
+				result.ChangeWarning{Kind: result.ThresholdLoosened, Subject: t.Expr, Replacement: replacement})
 		}
-		change := result.ChangeWarning{Kind: result.ThresholdLoosened, Subject: t.Expr}
-		for _, replacement := range after {
-			isNew := !slices.ContainsFunc(before, func(t result.Threshold) bool { return t.Expr == replacement.Expr })
-			if isNew && replacement.Quantity.Equal(t.Quantity) {
-				change.Replacement = replacement.Expr
-			}
-		}
-		all = append(all, change)
 	}
 	return all
+}
+
+// looserThan returns the expression of the first candidate that has a looser limit than t on the same metric and
+// window, for whichever operations. It returns "" if there is none.
+func looserThan(t result.Threshold, candidates []result.Threshold) string {
+	for _, c := range candidates {
+		c.Quantity.Selector, c.Quantity.OutsideOutages = t.Quantity.Selector, t.Quantity.OutsideOutages
+		if c.Quantity.Equal(t.Quantity) && !c.Implies(t.Condition) {
+			return c.Expr
+		}
+	}
+	return ""
 }
