@@ -237,6 +237,8 @@ type Strategy struct {
 	Question  Question   `json:"question,omitzero" seeds:"first"`
 	TradeOffs []TradeOff `json:"trade_offs" seeds:"first"`
 	Indicator Number     `json:"indicator" seeds:"first"` // see [Indicator]
+	// Safeguards holds those that are in use, by the path of their setting.
+	Safeguards map[string]Safeguard `json:"safeguards,omitempty" seeds:"first"`
 	// OtherQuestion lists how the load, the faults or the measured period differ from the baseline's. A strategy
 	// that asks another question is judged by the SLO, but improves on nothing.
 	OtherQuestion []TradeOff `json:"other_question,omitempty" seeds:"first"`

@@ -1,6 +1,9 @@
 package result
 
-import "slices"
+import (
+	"math"
+	"slices"
+)
 
 // A Status summarizes a comparison. Lower values are worse.
 type Status int
@@ -90,7 +93,7 @@ const (
 	QuorumLost        ChangeWarningKind = "quorum"       // primaries, of which too few remain for a failover
 	PersistenceWeaker ChangeWarningKind = "persistence"  // see Cost.Durability
 	ZonesDropped      ChangeWarningKind = "zones"        // the setting; zones
-	MachinesShared    ChangeWarningKind = "machines"     // the setting; machines, or 0 if each node has its own
+	MachinesShared    ChangeWarningKind = "machines"     // the setting; machines, or OwnMachines
 	FewerAcks         ChangeWarningKind = "write-safety" // the setting; replicas that a write requires
 	GossipOff         ChangeWarningKind = "gossip"       // the setting
 	FailoverOff       ChangeWarningKind = "failover"     // the setting
@@ -106,6 +109,15 @@ const (
 	DurationChanged   ChangeWarningKind = "duration"  // measured seconds
 	WarmupChanged     ChangeWarningKind = "warmup"    // seconds
 )
+
+// A Safeguard is a setting that protects against failures, so that a run without any does not show its worth.
+type Safeguard struct {
+	Kind  ChangeWarningKind `json:"kind"`  // of the warning if Level falls
+	Level int               `json:"level"` // higher is safer; 1 for a mechanism that is turned on
+}
+
+// OwnMachines is the level of the safeguard against [MachinesShared] if every node has its own machine.
+const OwnMachines = math.MaxInt32
 
 // An Approval is the line of a scenario that accepts one change. It counts only in the version that adds or alters it.
 type Approval struct {

@@ -56,6 +56,7 @@ func TestSystemAndQuestion(t *testing.T) {
 	frozen := lookups + edited(stall, `"stall"`, `"freeze"`, "block_time", "for")
 	idle := edited(lookups, "0.05", "1")
 	sharded := edited(lookups, "primaries = 1", "primaries = 3")
+	replicated := edited(idle, "1000,", "1000, mix = { set = 1 },") + "cluster.replicas = 1\n"
 	batches := edited(lookups, `kind = "keys"`, `kind = "batch", size = 1`)
 	stepped := edited(lookups, "300ms", "4s", `"3k/s"`, `"3k/s", steps = [{ at = "1s", rate = "5k/s" }]`)
 	quick := []string{"higher forecast", "first strategies", "event never happens", "miss gets worse"}
@@ -139,6 +140,9 @@ func TestSystemAndQuestion(t *testing.T) {
 		{"miss is expected in vain", lookups + whatIf, lookups + edited(whatIf, "any", "miss"), failed, ""},
 		{"what-if loses its assertion", "assertions.slow = ['p99 < 60ms']\n" + lookups + whatIf, lookups + whatIf,
 			warned, result.ThresholdLoosened},
+		{"sweep shares machines", sharded, sharded + "vary.cluster.machines = [2, 3]", warned, result.MachinesShared},
+		{"sweep drops acknowledgments", replicated + "vary.workload.w.wait_replicas = [1]",
+			replicated + "vary.workload.w.wait_replicas = [0, 1]", warned, result.FewerAcks},
 		{"other sweep", lookups + "vary.cluster.cores = [2, 4]", lookups + "vary.cluster.cores = [3, 8]", warned,
 			result.StrategyRemoved},
 

@@ -216,7 +216,7 @@ func TestCompareWarnings(t *testing.T) {
 		{"zones = 3", "zones = 2",
 			result.ChangeWarning{Kind: result.ZonesDropped, Subject: "cluster.zones", Before: 3, After: 2}},
 		{"zones = 3", "zones = 3, replica_no_failover = true",
-			result.ChangeWarning{Kind: result.FailoverOff, Subject: "cluster.replica_no_failover"}},
+			result.ChangeWarning{Kind: result.FailoverOff, Subject: "cluster.replica_no_failover", Before: 1}},
 		{"20ms", "2s", result.ChangeWarning{Kind: loosened, Subject: "p99 < 20ms", Replacement: "p99 < 2s"}},
 		{"p99 <", "p99 <=", result.ChangeWarning{Kind: loosened, Subject: "p99 < 20ms", Replacement: "p99 <= 20ms"}},
 		{`"errors.rate == 0", `, "", result.ChangeWarning{Kind: loosened, Subject: "errors.rate == 0"}},

@@ -51,6 +51,34 @@ func (s *Settings) RecordChanges(in *result.Strategy, changes patch.Patch) {
 	addHardware(in.Hardware, reflect.ValueOf(*s), "", "")
 }
 
+// Safeguards returns the value of [result.Strategy.Safeguards] for s.
+func (s *Settings) Safeguards() map[string]result.Safeguard {
+	all := map[string]result.Safeguard{}
+	add := func(path patch.Path, kind result.ChangeWarningKind, level int) {
+		if level > 0 {
+			all[string(path)] = result.Safeguard{Kind: kind, Level: level}
+		}
+	}
+	machines := s.Cluster.Machines
+	if machines == 0 || s.Cluster.gridThreads > 0 { // Each member of a grid is a machine.
+		machines = result.OwnMachines
+	}
+	add("cluster.machines", result.MachinesShared, machines)
+	add("cluster.zones", result.ZonesDropped, max(1, s.Cluster.Zones))
+	if s.Cluster.Gossip {
+		add("cluster.gossip", result.GossipOff, 1)
+	}
+	if !s.Cluster.ReplicaNoFailover {
+		add("cluster.replica_no_failover", result.FailoverOff, 1)
+	}
+	add("node.min_replicas_to_write", result.FewerAcks, s.Node.MinReplicasToWrite)
+	for i := range s.Workloads {
+		w := &s.Workloads[i]
+		add(patch.Workload(w.Name).Join("wait_replicas"), result.FewerAcks, w.WaitReplicas)
+	}
+	return all
+}
+
 // addHardware adds the limited resources in the named table at path to h.
 func addHardware(h result.Hardware, table reflect.Value, path, name string) {
 	for _, s := range schema.Settings(table.Type(), name) {

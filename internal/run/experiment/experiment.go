@@ -344,7 +344,7 @@ func (e *experiment) result(partial bool) *result.Result {
 		d := diff.Between(&s.Strategies[r.Baseline], &s.Strategies[i])
 		st.OtherQuestion, st.Caveats = d.Question, d.Caveats
 		st.Traffic, st.Data = p.strategy.Settings.Traffic(), p.strategy.Settings.Data()
-		st.Question = p.strategy.Settings.Question()
+		st.Question, st.Safeguards = p.strategy.Settings.Question(), p.strategy.Settings.Safeguards()
 		if st.Seeds > 0 {
 			st.SLO = e.judgeSLO(&st, &p.strategy.Settings, paired)
 			diagnosis.Conclude(&st)

@@ -207,6 +207,7 @@ func simulatedOutcome(t *testing.T, s *scenario.Scenario) (string, error) {
 	for i := range r.Strategies {
 		st := &r.Strategies[i]
 		st.Takes, st.Hardware, st.Traffic, st.Data = nil, nil, nil, result.Data{}
+		st.Question, st.Safeguards = result.Question{}, nil
 		st.Name, st.Changes, st.Replaced, st.Offered = "", nil, nil, 0
 		st.SLO, st.TradeOffs, st.Indicator = result.SLO{}, nil, 0
 		st.Client.Processes, st.Proxy.Pods, st.Proxy.Workers, st.Members, st.Slotless = 0, 0, 0, 0, false

@@ -80,7 +80,7 @@ func asWritten(_ testing.TB, before, after *scenario.Scenario) (was, is *result.
 	describe := func(s *scenario.Scenario) *result.Result {
 		settings := &s.Strategies[0].Settings
 		r := &result.Result{Strategies: []result.Strategy{{Traffic: settings.Traffic(), Data: settings.Data(),
-			Question: settings.Question()}}}
+			Question: settings.Question(), Safeguards: settings.Safeguards()}}}
 		r.Scenario, r.Model = experiment.Describe(s, settings)
 		return r
 	}
