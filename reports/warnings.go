@@ -94,6 +94,8 @@ func describeWarning(s *result.StrategyChanges, w result.ChangeWarning) string {
 		return w.Subject + " no longer has to meet the SLO"
 	case result.StrategyRemoved:
 		return "the strategy " + w.Subject + " is no longer tested"
+	case result.FewerSeeds:
+		return "the seeds drop " + fromTo + ", so a miss or a regression is more likely to go unnoticed"
 	case result.DurationChanged:
 		return fmt.Sprintf("the run length changed from %g s to %g s, which skews the effect of faults and "+
 			"growing queues", w.Before, w.After)

@@ -106,6 +106,7 @@ const (
 	ThresholdLoosened ChangeWarningKind = "threshold" // the threshold, which was removed if it has no Replacement
 	MissAllowed       ChangeWarningKind = "expect"    // the strategy; its Replacement is the new expectation
 	StrategyRemoved   ChangeWarningKind = "strategy"  // the strategy
+	FewerSeeds        ChangeWarningKind = "seeds"     // seeds
 	DurationChanged   ChangeWarningKind = "duration"  // measured seconds
 	WarmupChanged     ChangeWarningKind = "warmup"    // seconds
 )

@@ -115,6 +115,7 @@ func TestSystemAndQuestion(t *testing.T) {
 			result.ThresholdLoosened},
 		{"default is tightened for a workload", edited(lookups, "slo", "#"), edited(lookups, "p99", "p99{workload:w}"),
 			passed, ""},
+		{"fewer seeds", "seeds = 3\n" + lookups, "seeds = 2\n" + lookups, warned, result.FewerSeeds},
 		{"longer run", lookups, edited(lookups, "300ms", "600ms"), passed, ""},
 		{"longer crash test", crashes, edited(crashes, "8s", "16s"), passed, ""},
 		{"longer run dilutes a limit", lookups + stall, edited(lookups, "300ms", "9s") + stall, warned,

@@ -230,7 +230,7 @@ func TestCompareWarnings(t *testing.T) {
 		}
 	}
 	compareBackend(t, result.StatusPassed, "p99 < 20ms", "p99<10ms")
-	compareBackend(t, result.StatusPassed, "seeds = 3", "seeds = 2\nseed = 77")
+	compareBackend(t, result.StatusPassed, "seeds = 3", "seeds = 3\nseed = 77")
 }
 
 func TestCompareRegressions(t *testing.T) {

@@ -109,6 +109,9 @@ func compareResults(before, after *result.Result, o Options, retests map[string]
 	}
 	if c.Partial {
 		c.Warnings = append(c.Warnings, result.ChangeWarning{Kind: result.RunInterrupted})
+	} else if after.Auto == nil && len(after.Seeds) < len(before.Seeds) {
+		c.Warnings = append(c.Warnings, result.ChangeWarning{Kind: result.FewerSeeds,
+			Before: float64(len(before.Seeds)), After: float64(len(after.Seeds))})
 	}
 	for _, s := range before.Strategies {
 		isKept := func(m match) bool { return m.is.Name == s.Name || m.was != nil && m.was.Name == s.Name }

@@ -240,6 +240,7 @@ var warningSizes = map[result.ChangeWarningKind]sizing{
 	result.HeadroomLost:    {unit: percent.followedBy("utilization")},
 	result.CostUnknown:     {ifZero: "not comparable"},
 	result.StrategyRemoved: {ifZero: "removed"},
+	result.FewerSeeds:      {unit: count("seeds"), twoWay: true},
 	result.DurationChanged: {unit: seconds, twoWay: true},
 	result.WarmupChanged:   {unit: seconds, twoWay: true},
 }
