@@ -30,6 +30,7 @@
 package result
 
 import (
+	"cmp"
 	"maps"
 	"slices"
 )
@@ -424,6 +425,12 @@ type Node struct {
 	// CreditRunsOutS is when the burst credit ran out, in seconds since the start of the run. A
 	// time after the end of the run is extrapolated from BaselineLoad. It is 0 if the credit lasts.
 	CreditRunsOutS float64 `json:"credit_runs_out_s,omitzero" seeds:"max"`
+}
+
+// CPUTime returns the CPU time of the main thread as a share of a core, given node.cpu_limit. Like INFO, and unlike
+// Utilization, it leaves out the time for which that limit stops the node.
+func (n *Node) CPUTime(limit float64) float64 {
+	return cmp.Or(n.Quota*limit*(1-n.OtherThreads), n.Utilization)
 }
 
 // A Call summarizes the calls of one command on a node.

@@ -6,7 +6,6 @@
 package fit
 
 import (
-	"cmp"
 	"context"
 	"math"
 	"slices"
@@ -93,8 +92,7 @@ func compareNodes(d *importer.Draft, sim *result.Strategy) (all []result.NodeFit
 					fit.SimulatedOps += call.Rate
 				}
 			}
-			// Utilization includes the time for which a CPU limit stops the node, but INFO does not.
-			fit.SimulatedCPU = cmp.Or(s.Quota*d.Cgroup.Limit()*(1-s.OtherThreads), s.Utilization)
+			fit.SimulatedCPU = s.CPUTime(d.Cgroup.Limit())
 			fit.SimulatedPerRead = fit.SimulatedOps / max(s.SocketReads, evidence.MinRate)
 		}
 		all = append(all, fit)
