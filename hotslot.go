@@ -37,6 +37,9 @@ type Scenario struct {
 // Load reads and validates the scenario file at path. Each override replaces
 // one setting and has the form "cluster.primaries=6". If the scenario is
 // invalid, the error lists each problem and how to fix it.
+//
+// If the scenario has measured_cpu, Load fits the speed of its nodes with a few
+// short runs. A test for regressions should set node.costs.speed instead.
 func Load(path string, overrides ...string) (*Scenario, error) {
 	return Recordings{}.Load(path, overrides...)
 }

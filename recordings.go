@@ -1,10 +1,12 @@
 package hotslot
 
 import (
+	"context"
 	"iter"
 	"slices"
 	"time"
 
+	"hotslot/internal/run/lab"
 	"hotslot/internal/scenario"
 	"hotslot/workloads/recording"
 )
@@ -32,17 +34,20 @@ type Recordings map[string]iter.Seq[Operation]
 // an error if no workload uses one of the recordings, or if one is empty or has
 // an invalid operation. Errors refer to the first operation as line 2.
 func (r Recordings) Load(path string, overrides ...string) (*Scenario, error) {
-	s, err := scenario.Read(path, r.options(overrides))
-	if err != nil {
-		return nil, err
-	}
-	return &Scenario{s}, nil
+	return fitted(scenario.Read(path, r.options(overrides)))
 }
 
 // Parse is like [Recordings.Load] but takes the contents of the scenario file.
 func (r Recordings) Parse(name string, toml []byte, overrides ...string) (*Scenario, error) {
-	s, err := scenario.Parse(name, toml, r.options(overrides))
+	return fitted(scenario.Parse(name, toml, r.options(overrides)))
+}
+
+// fitted returns the outcome of loading a scenario, with the speed that gives its measured CPU.
+func fitted(s *scenario.Scenario, err error) (*Scenario, error) {
 	if err != nil {
+		return nil, err
+	}
+	if s, _, err = lab.New(lab.Options{}).FitSpeed(context.Background(), s); err != nil {
 		return nil, err
 	}
 	return &Scenario{s}, nil

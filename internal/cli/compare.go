@@ -100,6 +100,7 @@ make it do.`,
 	f.addBool("fail-on-warnings", "exit with status 3 if there is a warning", &f.failOnWarnings)
 	f.addBool("no-failures", "do not test the loss of a primary or a zone", &f.noFailures)
 	f.addScenarioOptions(&f.Options)
+	f.Compared = true
 	f.addFormat(&f.format, append(slices.Clone(answerFormats), githubFormat))
 	f.addOut(&f.out)
 	f.addJobs(&f.jobs)
@@ -238,6 +239,9 @@ func (m *Main) loadSides(ctx context.Context, files []string, f *compareFlags) (
 			if sides[i].result, err = readResult(file); err != nil {
 				return sides, m.fail(err)
 			}
+			if slices.ContainsFunc(sides[i].result.Scenario.Settings, isMeasuredCPU) {
+				return sides, m.fail(inputError(file + ": " + scenario.MeasuredCPUKey + ": " + scenario.RefitProblem))
+			}
 		}
 	}
 	if err := f.checkOverrides([]*result.Result{sides[0].result, sides[1].result}); err != nil {
@@ -255,6 +259,8 @@ func (m *Main) loadSides(ctx context.Context, files []string, f *compareFlags) (
 	}
 	return sides, nil
 }
+
+func isMeasuredCPU(s result.Setting) bool { return s.Path == scenario.MeasuredCPUKey }
 
 // checkOverrides rejects flags that would have no effect. saved holds nil for an argument that is a scenario.
 func (f *compareFlags) checkOverrides(saved []*result.Result) error {

@@ -459,3 +459,17 @@ func TestCompareZonesWithStuckClients(t *testing.T) {
 		t.Errorf("two zones: got %+v, want unserved slots in place of stuck clients", r)
 	}
 }
+
+// If each version were fitted to the measured CPU, a change that doubles the cost of a command would not show.
+func TestCompareRefusesMeasuredCPU(t *testing.T) {
+	const text = `measured_cpu = "35%"
+duration = "100ms"
+workload.w = { kind = "counter", key = "k", rate = "10k/s" }`
+	dir := t.TempDir()
+	file := write(t, dir, "a.toml", text)
+	saved := write(t, dir, "a.json", wantStatus(t, exitPassed, "run --format json "+file).out)
+	wantStatus(t, exitUsage, "compare "+file+" "+file)
+	wantStatus(t, exitUsage, "compare "+saved+" "+saved)
+	enterBranch(t, files{"a.toml": text})
+	checkBranch(t, "a.toml", int(exitUsage), "measured._cpu")
+}

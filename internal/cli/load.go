@@ -15,6 +15,8 @@ import (
 	"github.com/dustin/go-humanize/english"
 
 	"hotslot/internal/live/evidence"
+	"hotslot/internal/run/experiment"
+	"hotslot/internal/run/lab"
 	"hotslot/internal/scenario"
 	"hotslot/internal/scenario/schema"
 	"hotslot/internal/search/capacity"
@@ -47,7 +49,7 @@ func readScenario(arg string, opts scenario.Options) (*scenario.Scenario, error)
 // loadingGrace lets an ordinary scenario finish loading, so that a command can say more about why it stopped.
 const loadingGrace = 200 * time.Millisecond
 
-// load reads the named scenarios and prints all their errors. The returned slice
+// load reads the named scenarios, fits their speeds and prints all their errors. The returned slice
 // holds nil for each invalid scenario. If ctx ends the loading, the status is exitInterrupted.
 func (m *Main) load(ctx context.Context, files []string, opts scenario.Options,
 ) (loaded []*scenario.Scenario, status exitStatus) {
@@ -56,6 +58,9 @@ func (m *Main) load(ctx context.Context, files []string, opts scenario.Options,
 			m.warn("using the built-in scenario %s", file)
 		}
 		s, err := await(ctx, loadingGrace, func() (*scenario.Scenario, error) { return readScenario(file, opts) })
+		if err == nil {
+			s, err = m.fitSpeed(ctx, file, s)
+		}
 		if errors.Is(err, context.Canceled) || errors.Is(err, context.DeadlineExceeded) {
 			return nil, exitInterrupted
 		}
@@ -68,6 +73,16 @@ func (m *Main) load(ctx context.Context, files []string, opts scenario.Options,
 		loaded = append(loaded, s)
 	}
 	return loaded, status
+}
+
+// fitSpeed returns s with the speed that gives its measured CPU, if it states one, and prints that speed.
+func (m *Main) fitSpeed(ctx context.Context, file string, s *scenario.Scenario) (*scenario.Scenario, error) {
+	s, fit, err := lab.New(m.labOptions(file, true, experiment.Options{})).FitSpeed(ctx, s)
+	if err == nil && fit != nil {
+		m.warn("%s: fitted node.costs.speed = %v, for %s CPU at %s", file, fit.Speed, text.Percent(s.MeasuredCPU),
+			text.Rate.Number(fit.Throughput))
+	}
+	return s, err
 }
 
 // declineInvented returns exitInconclusive, and says what to collect, if the evidence for file has an invented input.

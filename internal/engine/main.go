@@ -64,7 +64,12 @@ var pageFiles confine.Anywhere
 func readScenario(req *runner.Request) (*scenario.Scenario, error) {
 	opts := req.Options
 	opts.FS = pageFiles
-	return scenario.Read(req.File, opts)
+	s, err := scenario.Read(req.File, opts)
+	if err != nil {
+		return nil, err
+	}
+	s, _, err = lab.New(lab.Options{}).FitSpeed(context.Background(), s)
+	return s, err
 }
 
 func decodeRequest[T any](in io.Reader) (*T, error) {

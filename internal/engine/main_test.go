@@ -61,6 +61,8 @@ func TestRespond(t *testing.T) {
 	for _, test := range []struct{ request, args, field, contains string }{
 		{`{"file": "tiny.toml", "record": true, "seeds": 1}`, "run tiny.toml --seeds 1", "content",
 			`"arguments":["tiny.toml"`},
+		{`{"file": "tiny.toml", "set": ["measured_cpu=5%"]}`, "run tiny.toml --set measured_cpu=5%", "content",
+			`"costs_changed":true`},
 		{`{"file": "tiny.toml", "preview": 2}`, "run tiny.toml", "content", `"slow_motion":2`},
 		{`{"file": "tiny.toml", "seeds": 1, "trace": {"slowest": 1}}`, "trace tiny.toml --slowest 1",
 			"stories", `"steps"`},

@@ -33,6 +33,8 @@ type Abridgment struct {
 	AllKeys bool
 	// WithoutRare leaves out what is too rare for the duration: pauses, snapshots, bursts and commands.
 	WithoutRare bool
+	// HeldAt, if not nil, replaces the steps and ramps with the rates that they have at that time since the start.
+	HeldAt *time.Duration
 	// IsExcerpt means that the run is not meant to reach every step, event and job, and is judged without them.
 	IsExcerpt bool
 	// SlotLoads, if not nil, takes the place of the pilot run for cluster.balance = "load". See [Cluster.PlaceByLoad].
@@ -48,7 +50,11 @@ func (a *Abridgment) apply(s *Settings) {
 		func(w Workload) bool { return slices.Contains(a.WithoutWorkloads, w.Name) },
 	)
 	for i := range s.Workloads {
-		s.Workloads[i].leaveOutCommands(a.WithoutCommands[s.Workloads[i].Name])
+		w := &s.Workloads[i]
+		if a.HeldAt != nil {
+			w.Rate, w.Steps, w.Ramp = w.rateAt(*a.HeldAt), nil, nil
+		}
+		w.leaveOutCommands(a.WithoutCommands[w.Name])
 	}
 	if a.WithoutClientLogic {
 		s.leaveOutClientLogic()

@@ -39,9 +39,7 @@ func (s *Scenario) Export(runs ...result.PlainRun) (string, error) {
 		}
 	}
 	text := patch.TOML(append(tables, assertions)...)
-	o := s.input.options
-	_, err := Parse(s.input.path, []byte(text),
-		Options{AllowExternalFiles: o.AllowExternalFiles, FS: o.FS, NamedFiles: o.NamedFiles, Recordings: o.Recordings})
+	_, err := Parse(s.input.path, []byte(text), s.input.options.forFiles())
 	return text, err
 }
 
@@ -96,7 +94,7 @@ func (s *Scenario) sharedTables(objectives []string) []patch.Table {
 	root := s.trees[""]
 	shared := root.filter(func(key string) bool {
 		return !isSetting(key) && !slices.Contains(nonSettingTables, key) &&
-			!slices.Contains([]string{"basis", "description", calibrationKey}, key)
+			!slices.Contains([]string{"basis", "description", calibrationKey, MeasuredCPUKey}, key)
 	})
 	shared = merge(shared, root.filter(isSetting))
 	// An override of the node type must be only in the strategies. At the top level, the file's memory and speed

@@ -136,7 +136,7 @@ func (b *binder) checkPatch(changes, base *value) *value {
 			left.set(key, v)
 		case slices.Contains([]string{
 			"title", "seed", "seeds", "strategy", "assertions", "slo", "basis", "prices",
-			"node_types", "vary", "accept", calibrationKey,
+			"node_types", "vary", "accept", calibrationKey, MeasuredCPUKey,
 		}, key):
 			b.fail(v, "this is shared by all strategies and cannot be set in one. Move it to the top level")
 		default:

@@ -201,12 +201,11 @@ func (w *Workload) meanRateUntil(end time.Duration) float64 {
 	return mean
 }
 
-// PeakWindow returns the longest period in which the total rate of the workloads with steps or a ramp is within 5%
-// of its highest. It returns false if that is the whole measured interval.
-func (s *Settings) PeakWindow() (result.Window, bool) {
-	const samples, nearPeak = 100, 0.95
+// scheduledRates returns times throughout the measured interval, in order, and the total rate at each of the workloads
+// with steps or a ramp.
+func (s *Settings) scheduledRates() (times []time.Duration, rates []float64) {
+	const samples = 100
 	end := s.Warmup + s.Duration
-	var times []time.Duration
 	for i := range time.Duration(samples) {
 		times = append(times, s.Warmup+s.Duration*i/samples)
 	}
@@ -218,7 +217,7 @@ func (s *Settings) PeakWindow() (result.Window, bool) {
 		}
 	}
 	slices.Sort(times)
-	rates := make([]float64, len(times))
+	rates = make([]float64, len(times))
 	for i := range s.Workloads {
 		if w := &s.Workloads[i]; w.HasSchedule() {
 			for j, at := range times {
@@ -226,7 +225,21 @@ func (s *Settings) PeakWindow() (result.Window, bool) {
 			}
 		}
 	}
-	times = append(times, end)
+	return times, rates
+}
+
+// BusiestTime returns the first measured time at which the total rate is highest, since the start of the run.
+func (s *Settings) BusiestTime() time.Duration {
+	times, rates := s.scheduledRates()
+	return times[slices.Index(rates, slices.Max(rates))]
+}
+
+// PeakWindow returns the longest period in which the total rate of the workloads with steps or a ramp is within 5%
+// of its highest. It returns false if that is the whole measured interval.
+func (s *Settings) PeakWindow() (result.Window, bool) {
+	const nearPeak = 0.95
+	times, rates := s.scheduledRates()
+	times = append(times, s.Warmup+s.Duration)
 	var longest result.Window
 	peak, from := slices.Max(rates), s.Warmup
 	for i, rate := range rates {

@@ -35,6 +35,8 @@ type Options struct {
 
 	// Uncalibrated ignores the calibration setting.
 	Uncalibrated bool `json:"-"`
+	// Compared rejects measured_cpu, in a scenario that is to be compared with another version of itself.
+	Compared bool `json:"-"`
 
 	// FS, if not nil, holds every file that the scenario or Set may name. Otherwise Set is trusted to name any file.
 	FS fs.FS `json:"-"`
@@ -42,6 +44,13 @@ type Options struct {
 	NamedFiles fs.FS `json:"-"`
 	// Recordings holds the contents of recordings that are not files, by the value of a workload's file setting.
 	Recordings map[string][]byte `json:"-"`
+}
+
+// forFiles returns the options of o that say where the files of a scenario are.
+func (o Options) forFiles() Options {
+	return Options{
+		AllowExternalFiles: o.AllowExternalFiles, FS: o.FS, NamedFiles: o.NamedFiles, Recordings: o.Recordings,
+	}
 }
 
 // Read reads and validates a scenario file. Problems with the file's contents are
@@ -102,6 +111,7 @@ type input struct {
 	variant Variant
 
 	minDuration time.Duration // see [Scenario.Extended]
+	isFitted    bool          // root has the speed from [Scenario.WithFittedSpeed]
 }
 
 // load builds the scenario. If earlier is not nil, it is from another load of the same file, and saves reading
@@ -263,6 +273,7 @@ func (l *loader) header(opts Options) {
 	l.prices()
 	l.resolveBasisNames()
 	l.checkBasis()
+	l.checkMeasuredCPU(opts)
 	if s := l.scenario; s.Seeds == 0 {
 		s.AutoSeeds, s.Seeds = true, MaxAutoSeeds
 	}

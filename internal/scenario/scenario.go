@@ -44,6 +44,8 @@ type Scenario struct {
 	CalibrationFile string      `toml:"calibration" about:"file written by simulate bench --calibrate; its measurements replace those in node.costs and network.latency"`
 	Calibration     Calibration // zero if there is none
 
+	MeasuredCPU float64 `toml:"measured_cpu" unit:"share" range:"1% to 95%" also:"cpu_utilization, engine_cpu" about:"measured CPU of the busiest node's main thread at the file's highest load, such as \"35%\"; node.costs.speed is fitted to it"`
+
 	Accept Approvals `toml:"accept" about:"intended changes and their sizes, such as { p99 = \"2.5ms\" }; a failed simulate compare prints the line to add"`
 
 	// Declared lists every strategy, including those that were not selected to run.

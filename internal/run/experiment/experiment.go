@@ -160,6 +160,9 @@ type experiment struct {
 // the tables are built lazily because they may not be needed. The same goes for a run that
 // may have to wait for its turn, to save memory.
 func (e *experiment) prepare(ctx context.Context) error {
+	if err := e.scenario.CheckFitted(); err != nil {
+		return err
+	}
 	if e.options.Keys == nil {
 		e.options.Keys = workloads.NewCache()
 	}

@@ -19,6 +19,9 @@ type Outside interface {
 
 // Assemble builds the cluster for the first strategy and seed of s. It calls o.Configure, but not o.Drive.
 func Assemble(s *scenario.Scenario, o Outside) (*cluster.Cluster, error) {
+	if err := s.CheckFitted(); err != nil {
+		return nil, err
+	}
 	p, err := newRunSpecForSeed(s.Strategies[0], s.Seed, nil, workloads.NewCache())
 	if err != nil {
 		return nil, err

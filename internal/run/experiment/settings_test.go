@@ -31,6 +31,7 @@ var settingsOutsideRuns = []string{
 	"basis.measured", "basis.guessed", // only the capacity review uses them
 	"basis.nodes", "basis.inputs", "basis.symptoms", "basis.differences", // only verdicts use them
 	"basis.keys", "basis.stalls", "workload.NAME.basis_name", // likewise
+	"measured_cpu",         // package lab turns it into node.costs.speed
 	"workload.NAME.format", // a file either has this format or is rejected
 }
 

@@ -28,6 +28,9 @@ type Simulation struct {
 
 // Start prepares a run of the named strategy. An empty name selects the first strategy.
 func Start(s *scenario.Scenario, strategy string, seed uint64) (*Simulation, error) {
+	if err := s.CheckFitted(); err != nil {
+		return nil, err
+	}
 	for _, st := range s.Strategies {
 		if strategy == "" || st.Name == strategy {
 			p, err := newRunSpecForSeed(st, seed, nil, workloads.NewCache())

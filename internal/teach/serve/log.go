@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"hotslot/internal/run/experiment"
+	"hotslot/internal/run/lab"
 	"hotslot/internal/scenario"
 	"hotslot/internal/system/confine"
 	"hotslot/result"
@@ -40,6 +41,9 @@ type Session struct {
 func (s *Session) Load() (*scenario.Scenario, error) {
 	loaded, err := scenario.Parse(s.File, []byte(s.Text), s.Options)
 	if err != nil {
+		return nil, err
+	}
+	if loaded, _, err = lab.New(lab.Options{}).FitSpeed(context.Background(), loaded); err != nil {
 		return nil, err
 	}
 	if loaded, err = loaded.Apply(scenario.Variant{Base: loaded.Strategies[loaded.Baseline()].Name}); err != nil {
