@@ -91,6 +91,13 @@ func TestUnconfirmedExpectation(t *testing.T) {
 		`Inconclusive: the run does not confirm the miss that expect = "miss" declares (try duration = "52s")`)
 }
 
+func TestOverloadIsPutInWords(t *testing.T) {
+	overload := missedLimit(metric.Overloaded, "overloaded == 0")
+	overload.Op = result.Equal
+	miss := result.Miss{Verdict: result.Fail, Threshold: &overload, IsNew: true}
+	wantTitle(t, comparison(result.StrategyChanges{Misses: []result.Miss{miss}}), "Failed: the system cannot keep up")
+}
+
 func TestExtremeChanges(t *testing.T) {
 	full := regression(metric.MemoryUtilizationMax, "%", 0.5, 0.99999982)
 	full.IsResource = true

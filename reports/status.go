@@ -21,8 +21,11 @@ func firstAndCount(reasons []string) string {
 
 // describeThreshold gives the measured value of a threshold that did not pass.
 func describeThreshold(t result.Threshold) string {
-	if t.Verdict == result.Inconclusive {
+	switch {
+	case t.Verdict == result.Inconclusive:
 		return fmt.Sprintf("%s is undecided (simulated: %s)", t.Expr, formatValue(t))
+	case t.Caps(metric.Overloaded):
+		return "the system cannot keep up with the load"
 	}
 	return fmt.Sprintf("%s is not met (simulated: %s)", t.Expr, formatValue(t))
 }
