@@ -167,6 +167,7 @@ func TestWarningSentences(t *testing.T) {
 		"a primary no longer has a replica":        {Kind: result.ReplicasDropped, Before: 1},
 		"replicas per primary drop from 2 to 1":    {Kind: result.ReplicasDropped, Before: 2, After: 1},
 		"availability zones drop from 3 to 2":      {Kind: result.ZonesDropped, Before: 3, After: 2},
+		"p99 < 2ms is missed by more than before":  {Kind: result.AllowedMissWorse, Subject: "p99 < 2ms"},
 		"replicas no longer fail over":             {Kind: result.FailoverOff},
 		"the strategy sharded is no longer tested": {Kind: result.StrategyRemoved, Subject: "sharded"},
 		"the threshold p99 < 2ms was removed":      {Kind: loosened, Subject: "p99 < 2ms"},

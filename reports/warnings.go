@@ -92,6 +92,8 @@ func describeWarning(s *result.StrategyChanges, w result.ChangeWarning) string {
 				w.Replacement)
 		}
 		return w.Subject + " no longer has to meet the SLO"
+	case result.AllowedMissWorse:
+		return w.Subject + " is missed by more than before, which expect allows"
 	case result.StrategyRemoved:
 		return "the strategy " + w.Subject + " is no longer tested"
 	case result.FewerSeeds:

@@ -105,6 +105,7 @@ const (
 	MetricAdded       ChangeWarningKind = "new"       // the [MetricChange.Quantity] that has no earlier value
 	ThresholdLoosened ChangeWarningKind = "threshold" // the threshold, which was removed if it has no Replacement
 	MissAllowed       ChangeWarningKind = "expect"    // the strategy; its Replacement is the new expectation
+	AllowedMissWorse  ChangeWarningKind = "miss"      // the threshold
 	StrategyRemoved   ChangeWarningKind = "strategy"  // the strategy
 	FewerSeeds        ChangeWarningKind = "seeds"     // seeds
 	DurationChanged   ChangeWarningKind = "duration"  // measured seconds
@@ -115,6 +116,8 @@ const (
 type Safeguard struct {
 	Kind  ChangeWarningKind `json:"kind"`  // of the warning if Level falls
 	Level int               `json:"level"` // higher is safer; 1 for a mechanism that is turned on
+	// Parent is the setting whose earlier level applies if this one is new, as when a tenant is split off a workload.
+	Parent string `json:"parent,omitempty"`
 }
 
 // OwnMachines is the level of the safeguard against [MachinesShared] if every node has its own machine.

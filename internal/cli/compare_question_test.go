@@ -51,12 +51,16 @@ func TestSystemAndQuestion(t *testing.T) {
 	const job = `workload.job = { kind = "burst", keys = "j:%d", size = 50, workers = 1, every = "24h", from = "3h" }`
 	const stall = `event.stall = { at = "100ms", do = "stall", node = "primary 0", block_time = "20ms" }` + "\n"
 	const scan = `event.scan = { at = "100ms", do = "slow-command", node = "primary 0", block_time = "20ms" }` + "\n"
+	const tenant = `workload.t = { part_of = "w", keys = "t:%d", share = "20%" }` + "\n"
+	const mayMiss = "[strategy.a]\nexpect = 'miss'"
 	crashes := edited(orders, "slo = [", recovery) + crash
 	missed := edited(lookups, "50ms\"]", "100us\"]")
 	frozen := lookups + edited(stall, `"stall"`, `"freeze"`, "block_time", "for")
 	idle := edited(lookups, "0.05", "1")
 	sharded := edited(lookups, "primaries = 1", "primaries = 3")
 	replicated := edited(idle, "1000,", "1000, mix = { set = 1 },") + "cluster.replicas = 1\n"
+	acknowledged := edited(replicated, "mix =", "wait_replicas = 1, mix =")
+	unacknowledged := acknowledged + edited(tenant, "share", "wait_replicas = 0, share")
 	batches := edited(lookups, `kind = "keys"`, `kind = "batch", size = 1`)
 	stepped := edited(lookups, "300ms", "4s", `"3k/s"`, `"3k/s", steps = [{ at = "1s", rate = "5k/s" }]`)
 	quick := []string{"higher forecast", "first strategies", "event never happens", "miss gets worse"}
@@ -144,11 +148,17 @@ func TestSystemAndQuestion(t *testing.T) {
 		{"sweep shares machines", sharded, sharded + "vary.cluster.machines = [2, 3]", warned, result.MachinesShared},
 		{"sweep drops acknowledgments", replicated + "vary.workload.w.wait_replicas = [1]",
 			replicated + "vary.workload.w.wait_replicas = [0, 1]", warned, result.FewerAcks},
+		{"new tenant", acknowledged, acknowledged + tenant, passed, ""},
+		{"new tenant drops acknowledgments", acknowledged, unacknowledged, warned, result.FewerAcks},
+		{"tenant never had them", unacknowledged, "node.maxclients = 9000\n" + unacknowledged, passed, ""},
 		{"other sweep", lookups + "vary.cluster.cores = [2, 4]", lookups + "vary.cluster.cores = [3, 8]", warned,
 			result.StrategyRemoved},
 
 		{"unrelated to a miss", missed, "node.maxclients = 9000\n" + missed, inherited, ""},
 		{"miss gets worse", missed, edited(missed, "3k/s", "6k/s"), failed, ""},
+		{"expected miss gets worse", missed + mayMiss, edited(missed, "3k/s", "6k/s") + mayMiss, warned,
+			result.AllowedMissWorse},
+		{"expected miss stays", missed + mayMiss, edited(missed, "300ms", "320ms") + mayMiss, passed, ""},
 		{"new limit is missed", missed, edited(missed, "slo = [", "slo = ['p50 < 1us', "), failed, ""},
 	} {
 		t.Run(test.name, func(t *testing.T) {

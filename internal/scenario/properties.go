@@ -74,7 +74,12 @@ func (s *Settings) Safeguards() map[string]result.Safeguard {
 	add("node.min_replicas_to_write", result.FewerAcks, s.Node.MinReplicasToWrite)
 	for i := range s.Workloads {
 		w := &s.Workloads[i]
-		add(patch.Workload(w.Name).Join("wait_replicas"), result.FewerAcks, w.WaitReplicas)
+		path := patch.Workload(w.Name).Join("wait_replicas")
+		add(path, result.FewerAcks, w.WaitReplicas)
+		if w.PartOf != "" {
+			all[string(path)] = result.Safeguard{Kind: result.FewerAcks, Level: w.WaitReplicas,
+				Parent: string(patch.Workload(w.PartOf).Join("wait_replicas"))}
+		}
 	}
 	return all
 }

@@ -102,7 +102,7 @@ func compareResults(before, after *result.Result, o Options, retests map[string]
 			settings := changedSettings(settingsOf(before, m.was), settingsOf(after, m.is))
 			k.compareSystems(&s, m.was, settings, retests)
 			s.Warnings = slices.Concat(lostSafeguards(&s, after.Model), incomparableMetrics(s.Metrics),
-				questionWarnings(&s, m.was, retests[s.Name].question))
+				questionWarnings(&s, m.was, retests[s.Name].question), k.worseAllowedMiss(m, s.Question))
 		}
 		s.Warnings = append(loosened(was, is), s.Warnings...)
 		c.Strategies = append(c.Strategies, s)

@@ -57,6 +57,21 @@ func (k *comparer) misses(was, is limits) (all []result.Miss) {
 	return all
 }
 
+// worseAllowedMiss warns if a new question makes a compared strategy miss the SLO by more, and expect allows the miss
+// in both versions. Nothing else would judge that question.
+func (k *comparer) worseAllowedMiss(m match, asked result.Asked) []result.ChangeWarning {
+	if asked == result.SameQuestion || m.was.Expect == result.ExpectPass || m.is.Expect == result.ExpectPass {
+		return nil
+	}
+	slo := func(s *result.Strategy) limits { return limits{outcome: s, thresholds: s.SLO.Thresholds} }
+	for _, miss := range k.misses(slo(m.was), slo(m.is)) {
+		if miss.Threshold != nil && miss.Status() == result.StatusFailed {
+			return []result.ChangeWarning{{Kind: result.AllowedMissWorse, Subject: miss.Threshold.Expr}}
+		}
+	}
+	return nil
+}
+
 // missOfSLO returns a miss that has no threshold: a run that ends too early, or an unconfirmed expect = "miss".
 func missOfSLO(was, is *result.Strategy) (m result.Miss, ok bool) {
 	switch {

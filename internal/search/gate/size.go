@@ -228,21 +228,22 @@ var trafficSizes = map[result.TrafficChangeKind]sizing{
 
 // warningSizes has a row for each kind of warning whose size [warningChanges] does not determine itself.
 var warningSizes = map[result.ChangeWarningKind]sizing{
-	result.ReplicasDropped: {unit: count("replicas per primary"), twoWay: true},
-	result.QuorumLost:      {ifZero: "too few primaries to fail over"},
-	result.ZonesDropped:    {unit: count("zones"), twoWay: true},
-	result.MachinesShared:  {unit: count("shared machines"), twoWay: true},
-	result.FewerAcks:       {unit: count("replicas"), twoWay: true},
-	result.GossipOff:       {ifZero: "failures are not tested"},
-	result.FailoverOff:     {ifZero: "no automatic failover"},
-	result.EventRemoved:    {ifZero: "removed"},
-	result.LoadLowered:     {unit: percent, twoWay: true, ifZero: "removed"},
-	result.HeadroomLost:    {unit: percent.followedBy("utilization")},
-	result.CostUnknown:     {ifZero: "not comparable"},
-	result.StrategyRemoved: {ifZero: "removed"},
-	result.FewerSeeds:      {unit: count("seeds"), twoWay: true},
-	result.DurationChanged: {unit: seconds, twoWay: true},
-	result.WarmupChanged:   {unit: seconds, twoWay: true},
+	result.ReplicasDropped:  {unit: count("replicas per primary"), twoWay: true},
+	result.QuorumLost:       {ifZero: "too few primaries to fail over"},
+	result.ZonesDropped:     {unit: count("zones"), twoWay: true},
+	result.MachinesShared:   {unit: count("shared machines"), twoWay: true},
+	result.FewerAcks:        {unit: count("replicas"), twoWay: true},
+	result.GossipOff:        {ifZero: "failures are not tested"},
+	result.FailoverOff:      {ifZero: "no automatic failover"},
+	result.EventRemoved:     {ifZero: "removed"},
+	result.LoadLowered:      {unit: percent, twoWay: true, ifZero: "removed"},
+	result.HeadroomLost:     {unit: percent.followedBy("utilization")},
+	result.CostUnknown:      {ifZero: "not comparable"},
+	result.StrategyRemoved:  {ifZero: "removed"},
+	result.AllowedMissWorse: {ifZero: "missed by more"},
+	result.FewerSeeds:       {unit: count("seeds"), twoWay: true},
+	result.DurationChanged:  {unit: seconds, twoWay: true},
+	result.WarmupChanged:    {unit: seconds, twoWay: true},
 }
 
 // findingSizes lists the [result.Diagnostic.Values] that can be the size of a finding. The first that it has counts, so

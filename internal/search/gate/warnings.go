@@ -24,8 +24,13 @@ func lostSafeguards(s *result.StrategyChanges, model result.Model) (all []result
 	if is.Durability < was.Durability {
 		add(result.PersistenceWeaker, "", was.Durability, is.Durability)
 	}
-	for _, setting := range slices.Sorted(maps.Keys(s.Before.Safeguards)) {
-		if old, level := s.Before.Safeguards[setting], s.After.Safeguards[setting].Level; level < old.Level {
+	earlier := map[string]result.Safeguard{}
+	for setting, g := range s.After.Safeguards {
+		earlier[setting] = s.Before.Safeguards[g.Parent]
+	}
+	maps.Copy(earlier, s.Before.Safeguards)
+	for _, setting := range slices.Sorted(maps.Keys(earlier)) {
+		if old, level := earlier[setting], s.After.Safeguards[setting].Level; level < old.Level {
 			add(old.Kind, setting, old.Level, level)
 		}
 	}
