@@ -67,16 +67,16 @@ func changeNotes(c *result.Changes) []doc.Line {
 		return slices.ContainsFunc(found, func(l doc.Line) bool { return strings.EqualFold(l.Text, cause.Text) })
 	})
 	lines := slices.Concat(
-		notes(c, "FAILED", recoveryNotes(c, isRecoveryFailure)),
+		notes(c, "FAILED", recoveryNotes(isRecoveryFailure)),
 		notes(c, "FAILED", misses(result.StatusFailed, anyTopic)),
 		notes(c, "FAILED", trafficNotes(result.ChangeFails)),
 		notes(c, "ACCEPTED", trafficNotes(result.ChangeAccepted)),
-		notes(c, "ACCEPTED", recoveryNotes(c, func(r result.RecoveryChange) bool { return r.Accepted })),
+		notes(c, "ACCEPTED", recoveryNotes(func(r result.RecoveryChange) bool { return r.Accepted })),
 		notes(c, "TRAFFIC", trafficNotes(result.ChangeNoted)),
 		found, causes,
 		notes(c, "INCONCLUSIVE", misses(result.StatusInconclusive, anyTopic)),
 		notes(c, "AS BEFORE", misses(result.StatusStillFailing, anyTopic)),
-		notes(c, "UNCONFIRMED", recoveryNotes(c, result.RecoveryChange.IsUnclear)),
+		notes(c, "UNCONFIRMED", recoveryNotes(result.RecoveryChange.IsUnclear)),
 		changeWarnings(c),
 		notes(c, "LOAD", describeLoadChange),
 		notes(c, "NOTE", describeOwnQuestions),

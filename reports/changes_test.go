@@ -219,7 +219,7 @@ func TestTrafficSentences(t *testing.T) {
 }
 
 func TestRecoverySentences(t *testing.T) {
-	recovered, stuck := result.Recovery{Recovered: true, Seconds: 2}, result.Recovery{Seconds: 16}
+	recovered, stuck := result.Recovery{Recovered: true, Seconds: 2}, result.Recovery{Seconds: 16, OutageSeconds: 3}
 	unserved := result.Recovery{Seconds: 16, Unserved: true}
 	const primary, host, zone = result.PrimaryLoss, result.HostLoss, result.ZoneLoss
 	for want, r := range map[string]result.RecoveryChange{
@@ -230,32 +230,41 @@ func TestRecoverySentences(t *testing.T) {
 		"Failed: no recovery within 16 s after the loss of the worst zone (before: all slots served": {
 			Loss: zone, Before: stuck, After: unserved, Fails: true},
 		"Failed: no node left": {Loss: zone, Before: recovered, After: result.Recovery{OnlyZone: true}, Fails: true},
-		"Passed, but neither version recovers from the loss of a primary: slots stay unserved": {
-			Loss: primary, Before: unserved, After: unserved},
-		"Passed, but neither version recovers from the loss of a host: every slot is served, but requests still " +
-			"fail or wait (see client.timeout": {Loss: host, Before: stuck, After: stuck},
+		"Failed: slots unserved for 9 s after the loss of the worst zone (before: slots unserved for 3 s)": {
+			Loss: zone, Before: stuck, After: result.Recovery{Seconds: 16, OutageSeconds: 9}, Fails: true},
 	} {
 		wantTitle(t, comparison(result.StrategyChanges{Recoveries: []result.RecoveryChange{r}}), want)
 	}
+
+	// What the change did not cause is only a note, and the first line claims no comparison that was not possible.
+	c := comparison(result.StrategyChanges{Recoveries: []result.RecoveryChange{
+		{Loss: primary, Before: stuck, After: stuck}, {Loss: zone, Before: unserved, After: unserved}}})
+	wantTitle(t, c, "Passed: no regression")
+	wantText(t, Changes(c), "in the recovery from the loss of a primary", "!or a zone",
+		"after the loss of a primary, neither version recovers within 16 s: every slot is served")
+	c.Strategies[0].Recoveries = c.Strategies[0].Recoveries[1:]
+	wantText(t, Changes(c), "after the loss of a zone, neither version recovers within 16 s: slots stay unserved")
+	c.Strategies[0].Misses = []result.Miss{{Verdict: result.Fail, Threshold: new(missedLimit(metric.P99, "p99 < 1ms"))}}
+	wantTitle(t, c, "Still failing: p99 < 1ms")
 }
 
-// A setting explains a failed recovery if it has changed, places the nodes, or keeps clients from a healthy cluster.
+// A setting explains a failed recovery only if it has changed or places the nodes.
 func TestReasonForRecovery(t *testing.T) {
 	for _, test := range []struct {
-		setting  patch.Path
-		unserved bool
-		want     string
+		setting patch.Path
+		changed []result.SettingChange
+		want    string
 	}{
-		{"cluster.replicas", true, ": the setting"},
-		{"cluster.placement", true, ": the setting"},
-		{"client.refresh_on_error", false, ": the setting"},
-		{"client.refresh_on_error", true, ": the cause"},
+		{"cluster.replicas", []result.SettingChange{{Path: "a"}, {Path: "cluster.replicas"}}, ": the setting"},
+		{"cluster.placement", []result.SettingChange{{Path: "a"}}, ": the setting"},
+		{"client.refresh_on_error", []result.SettingChange{{Path: "a"}}, ": a has changed, and the cause"},
+		{"client.refresh_on_error", []result.SettingChange{{Path: "a"}, {Path: "b"}}, ": the cause"},
 	} {
 		cause := &result.Diagnostic{Message: "the cause",
 			Settings: []result.Contributor{{Path: test.setting, Message: "the setting"}}}
-		c := comparison(result.StrategyChanges{Recoveries: []result.RecoveryChange{
-			{Fails: true, After: result.Recovery{Unserved: test.unserved, Cause: cause}}}})
-		c.Settings = []result.SettingChange{{Path: "cluster.replicas"}}
+		c := comparison(result.StrategyChanges{Causes: test.changed, Recoveries: []result.RecoveryChange{
+			{Fails: true, Before: result.Recovery{Recovered: true}, After: result.Recovery{Cause: cause}}}})
+		c.Settings = test.changed
 		if got := Changes(c).Title; !strings.HasSuffix(got, test.want) {
 			t.Errorf("%+v: got the title %q", test, got)
 		}

@@ -15,8 +15,9 @@ func describeCoverage(c *result.Changes) string {
 	var tested []string
 	for _, loss := range []result.Loss{result.PrimaryLoss, result.ZoneLoss} {
 		lacksTest := func(s result.StrategyChanges) bool {
-			return s.IsCompared &&
-				!slices.ContainsFunc(s.Recoveries, func(r result.RecoveryChange) bool { return r.Loss == loss })
+			return s.IsCompared && !slices.ContainsFunc(s.Recoveries, func(r result.RecoveryChange) bool {
+				return r.Loss == loss && (!r.NeitherRecovers() || r.ComparesOutages())
+			})
 		}
 		if !slices.ContainsFunc(c.Strategies, lacksTest) {
 			tested = append(tested, "a "+string(loss))
@@ -28,16 +29,15 @@ func describeCoverage(c *result.Changes) string {
 	return " at the scenario's load, or in the recovery from the loss of " + strings.Join(tested, " or ")
 }
 
-// recoveryNotes returns a function that describes the selected recoveries of a strategy in c, with the reason for each
+// recoveryNotes returns a function that describes the selected recoveries of a strategy, with the reason for each
 // that fails or warns.
-func recoveryNotes(c *result.Changes, selected func(result.RecoveryChange) bool,
-) func(*result.StrategyChanges) []string {
+func recoveryNotes(selected func(result.RecoveryChange) bool) func(*result.StrategyChanges) []string {
 	return func(s *result.StrategyChanges) (descriptions []string) {
 		for _, r := range s.Recoveries {
 			switch {
 			case !selected(r):
 			case r.Fails || r.Warns():
-				descriptions = append(descriptions, describeRecoveryChange(r)+explainRecovery(r.After, c.Settings))
+				descriptions = append(descriptions, describeRecoveryChange(r)+explainRecovery(r, s.Causes))
 			default:
 				descriptions = append(descriptions, describeRecoveryChange(r))
 			}
@@ -46,24 +46,30 @@ func recoveryNotes(c *result.Changes, selected func(result.RecoveryChange) bool,
 	}
 }
 
-// explainRecovery returns the reason for the outcome r in one clause after a colon, or "" if it is unknown.
-// A setting is the reason if it has changed, if it places the nodes, or if it keeps clients from a healthy cluster.
-func explainRecovery(r result.Recovery, changed []result.SettingChange) string {
-	if r.OnlyZone {
+// explainRecovery returns the reason for a worse recovery in one clause after a colon, or "" if it is unknown.
+// A setting is the reason only if it has changed, or if it places the nodes.
+func explainRecovery(r result.RecoveryChange, changed []result.SettingChange) string {
+	if r.After.OnlyZone {
 		return ": all nodes are in one zone"
 	}
-	if r.Cause == nil {
+	var reasons []string
+	if len(changed) == 1 {
+		reasons = append(reasons, changed[0].Path+" has changed")
+	}
+	// If only the outage is longer, the cause is about the clients, which were stuck before too.
+	if cause := r.After.Cause; cause != nil && !r.ComparesOutages() {
+		for _, s := range cause.Settings {
+			isChanged := func(c result.SettingChange) bool { return c.Path == string(s.Path) }
+			if slices.ContainsFunc(changed, isChanged) || s.Path == "cluster.placement" {
+				return ": " + s.Message
+			}
+		}
+		reasons = append(reasons, cause.Message)
+	}
+	if reasons == nil {
 		return ""
 	}
-	for _, s := range r.Cause.Settings {
-		isChanged := slices.ContainsFunc(changed, func(c result.SettingChange) bool {
-			return strings.HasSuffix(c.Path, string(s.Path)) // It may belong to a strategy.
-		})
-		if isChanged || s.Path == "cluster.placement" || !r.Recovered && !r.Unserved {
-			return ": " + s.Message
-		}
-	}
-	return ": " + r.Cause.Message
+	return ": " + strings.Join(reasons, ", and ")
 }
 
 func isRecoveryFailure(r result.RecoveryChange) bool { return r.Fails }
@@ -78,7 +84,8 @@ func describeMissingRecovery(s *result.StrategyChanges) []string {
 		if r.After.Unserved {
 			cause = "slots stay unserved (see cluster.replicas, zones and node_timeout)"
 		}
-		return []string{fmt.Sprintf("neither version recovers from the loss of a %s: %s", r.Loss, cause)}
+		return []string{fmt.Sprintf("after the loss of a %s, neither version recovers within %s: %s", r.Loss,
+			text.Seconds(min(r.Before.Seconds, r.After.Seconds)), cause)}
 	}
 	return nil
 }
@@ -102,6 +109,8 @@ func describeRecoveryChange(c result.RecoveryChange) string {
 		switch {
 		case r.OnlyZone:
 			return "no node left"
+		case c.ComparesOutages():
+			return "slots unserved for " + text.Seconds(r.OutageSeconds)
 		case !r.Recovered && !r.Unserved && (c.Before.Unserved || c.After.Unserved):
 			return "all slots served, but clients still affected at " + text.Seconds(r.Seconds)
 		case !r.Recovered:

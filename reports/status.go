@@ -90,14 +90,14 @@ func failures(c *result.Changes) (all []doc.Line) {
 	isOther := func(t metric.Topic) bool { return !isAvailability(t) && !isCost(t) }
 	for _, describe := range []func(*result.StrategyChanges) []string{
 		trafficNotes(result.ChangeFails),
-		recoveryNotes(c, func(r result.RecoveryChange) bool { return r.Fails && !r.After.Recovered }),
+		recoveryNotes(func(r result.RecoveryChange) bool { return r.Fails && !r.After.Recovered }),
 		harmful(result.TagRef),
 		harmful(result.KeyRef, result.SlotRef),
 		misses(result.StatusFailed, isAvailability),
 		misses(result.StatusFailed, isOther),
 		harmful(),
 		regressions(isAvailability),
-		recoveryNotes(c, func(r result.RecoveryChange) bool { return r.Fails && r.After.Recovered }),
+		recoveryNotes(func(r result.RecoveryChange) bool { return r.Fails && r.After.Recovered }),
 		regressions(isOther),
 		misses(result.StatusFailed, isCost),
 		regressions(isCost),
@@ -152,7 +152,7 @@ func changesStatus(c *result.Changes) (status, note string) {
 		lead, reasons = "Passed with "+text.Plural(len(warnings), "warning")+": ", warnings
 		if len(reasons) == 0 {
 			lead, reasons = "Passed, but ", slices.Concat(notes(c, "", describeSuspicion),
-				notes(c, "", recoveryNotes(c, result.RecoveryChange.IsUnclear)), notes(c, "", describeMissingRecovery))
+				notes(c, "", recoveryNotes(result.RecoveryChange.IsUnclear)))
 		}
 	case result.StatusStillFailing:
 		lead, reasons = stillLead(inheritedVerdict(c))+": ", notes(c, "", misses(result.StatusStillFailing, anyTopic))

@@ -14,7 +14,7 @@ import (
 func changeWarnings(c *result.Changes) []doc.Line {
 	const label = "WARNING"
 	lines := slices.Concat(
-		notes(c, label, recoveryNotes(c, result.RecoveryChange.Warns)),
+		notes(c, label, recoveryNotes(result.RecoveryChange.Warns)),
 		notes(c, label, describeWarnings),
 		notes(c, label, trafficNotes(result.ChangeWarns)))
 	var general []doc.Line

@@ -157,9 +157,15 @@ func (c RecoveryChange) IsNoWorse() bool {
 	return !c.Fails && !c.Accepted && !c.Slower && c.WorseSeeds == 0
 }
 
-// NeitherRecovers reports whether the recovery is no worse only because there was none before.
+// NeitherRecovers reports whether both runs end without a recovery, and nothing suggests a regression.
 func (c RecoveryChange) NeitherRecovers() bool {
 	return c.IsNoWorse() && !c.Before.Recovered && !c.After.Recovered
+}
+
+// ComparesOutages reports whether the versions are compared by [Recovery.OutageSeconds], because both serve every slot
+// again after an outage, but neither recovers before its run ends.
+func (c RecoveryChange) ComparesOutages() bool {
+	return c.Before.isStuck() && c.After.isStuck() && c.After.OutageSeconds > 0
 }
 
 // A Loss is a kind of failure.
@@ -184,6 +190,9 @@ type Recovery struct {
 	// Cause explains why there is no recovery, or else why it takes as long as it does. It may be nil.
 	Cause *Diagnostic `json:"cause,omitempty"`
 }
+
+// isStuck reports whether clients are still affected although every slot is served.
+func (r Recovery) isStuck() bool { return !r.Recovered && !r.Unserved && !r.OnlyZone }
 
 // A MetricChange is the change in one metric.
 type MetricChange struct {

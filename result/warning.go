@@ -12,10 +12,8 @@ type Status int
 const (
 	StatusFailed       Status = iota // the change causes a failure, or a warning that counts as one
 	StatusInconclusive               // the change leaves the SLO or an assertion without a verdict
-	// StatusWarned stands for a warning, for a regression that the seeds do not confirm, and for a failure from which
-	// neither version recovers.
-	StatusWarned
-	StatusStillFailing // the first version did not pass either, and the change makes nothing worse
+	StatusWarned                     // the change causes a warning, or a regression that the seeds do not confirm
+	StatusStillFailing               // the first version did not pass either, and the change makes nothing worse
 	StatusPassed
 )
 
@@ -44,8 +42,7 @@ func (s *StrategyChanges) status() Status {
 	switch {
 	case s.Fails():
 		status = StatusFailed
-	case slices.ContainsFunc(s.Metrics, isSuspected), slices.ContainsFunc(s.Recoveries, RecoveryChange.IsUnclear),
-		slices.ContainsFunc(s.Recoveries, RecoveryChange.NeitherRecovers):
+	case slices.ContainsFunc(s.Metrics, isSuspected), slices.ContainsFunc(s.Recoveries, RecoveryChange.IsUnclear):
 		status = StatusWarned
 	}
 	for _, m := range s.Misses {

@@ -128,7 +128,7 @@ func TestCompareWithoutRecovery(t *testing.T) {
 	if len(same.Strategies[0].Recoveries) > 0 {
 		t.Error("the same system is tested through failures")
 	}
-	c := wantChanges(t, result.StatusWarned, before+write(t, dir, "c.toml", "node.maxclients = 9000"+text))
+	c := wantChanges(t, result.StatusPassed, before+write(t, dir, "c.toml", "node.maxclients = 9000"+text))
 	if r := recoveryFrom(t, c, result.PrimaryLoss); !r.NeitherRecovers() {
 		t.Errorf("got %+v, want no recovery in either version", r)
 	}
@@ -448,7 +448,7 @@ func TestCompareZonesWithStuckClients(t *testing.T) {
 	dir := t.TempDir()
 	stuck := strings.Replace(zoned, `, timeout = "200ms", refresh_interval = "1s"`, "", 1)
 	base := "--cache " + t.TempDir() + " " + write(t, dir, "base.toml", stuck) + " "
-	c := wantChanges(t, result.StatusWarned, base+write(t, dir, "same.toml", "node.maxclients = 9000"+stuck))
+	c := wantChanges(t, result.StatusPassed, base+write(t, dir, "same.toml", "node.maxclients = 9000"+stuck))
 	all := c.Strategies[0].Recoveries
 	if i := slices.IndexFunc(all, result.RecoveryChange.NeitherRecovers); c.HasWarnings() || all[i].After.Unserved {
 		t.Errorf("unchanged: got %+v, want stuck clients but no unserved slots or warnings", c)

@@ -244,20 +244,28 @@ func outcomeOf(r result.Recovery) outcome {
 
 // bySeverity orders recoveries from best to worst.
 func bySeverity(a, b result.Recovery) int {
-	return cmp.Or(cmp.Compare(outcomeOf(a), outcomeOf(b)), cmp.Compare(a.Seconds, b.Seconds))
+	return cmp.Or(cmp.Compare(outcomeOf(a), outcomeOf(b)), cmp.Compare(timeNeeded(a), timeNeeded(b)))
+}
+
+// timeNeeded returns the seconds until the recovery or, if the run ends first, those for which a slot is not served.
+func timeNeeded(r result.Recovery) float64 {
+	if r.Recovered {
+		return r.Seconds
+	}
+	return r.OutageSeconds
 }
 
 // hasWorseOutcome reports whether after ends in a worse state, and not merely because its run is shorter.
 func hasWorseOutcome(after, before result.Recovery) bool {
-	needed := before.Seconds
-	if !before.Recovered {
-		needed = before.OutageSeconds
-	}
-	return outcomeOf(after) > outcomeOf(before) && (after.OnlyZone || after.Seconds > needed)
+	return outcomeOf(after) > outcomeOf(before) && (after.OnlyZone || after.Seconds > timeNeeded(before))
 }
 
-// isSlower reports whether after takes longer to recover by more than the tolerance.
+// isSlower reports whether after takes longer to recover by more than the tolerance. If clients outlast the
+// run in both versions, it compares the time until every slot is served again.
 func isSlower(after, before result.Recovery, tolerance float64) bool {
-	allowed := max(minSeconds, before.Seconds*max(minTolerance, tolerance))
+	allowed := max(minSeconds, timeNeeded(before)*max(minTolerance, tolerance))
+	if (result.RecoveryChange{Before: before, After: after}).ComparesOutages() {
+		return after.OutageSeconds-before.OutageSeconds > allowed
+	}
 	return before.Recovered && after.Seconds-before.Seconds > allowed
 }

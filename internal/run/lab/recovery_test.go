@@ -13,9 +13,10 @@ import (
 func recoveries(letters string) (all []result.Recovery) {
 	for _, letter := range letters {
 		all = append(all, map[rune]result.Recovery{
-			'f': {Recovered: true, Seconds: 10},  // fast
-			's': {Recovered: true, Seconds: 20},  // slow
-			'c': {Seconds: 65, OutageSeconds: 8}, // clients are stuck
+			'f': {Recovered: true, Seconds: 10},   // fast
+			's': {Recovered: true, Seconds: 20},   // slow
+			'c': {Seconds: 65, OutageSeconds: 8},  // clients are stuck
+			'l': {Seconds: 65, OutageSeconds: 50}, // clients are stuck, after a late failover
 			'u': {Seconds: 65, Unserved: true},
 			'e': {Seconds: 6, Unserved: true}, // the run ends early
 			'z': {OnlyZone: true},
@@ -38,8 +39,12 @@ func TestJudge(t *testing.T) {
 		{"slower or stuck", "fffff", "ssscc", 2, false, true},
 		{"often slower", "ffffs", "sssff", 0, true, false},
 		{"unserved behind stuck clients", "ccccc", "uuuuu", 5, false, true},
+		{"slower behind stuck clients", "ccccc", "lllll", 0, true, true},
+		{"the same luck behind stuck clients", "llccc", "cccll", 0, false, false},
+		{"faster behind stuck clients", "lllll", "ccccc", 0, false, false},
 		{"only zone", "ccuuu", "zzzzz", 5, false, true},
 		{"shorter run", "ffccc", "eeeee", 0, false, false},
+		{"late failover instead of none", "eeeee", "lllll", 0, false, false},
 		{"better", "uuuuu", "ccccc", 0, false, false},
 	} {
 		got, _ := judge(recoveries(tt.before), recoveries(tt.after), 0)

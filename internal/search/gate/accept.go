@@ -329,6 +329,8 @@ func recoveryChanges(s *result.StrategyChanges) (all []change) {
 		outcome := size{value: r.After.Seconds, unit: seconds, slack: slack}
 		switch {
 		case r.After.Recovered:
+		case r.ComparesOutages():
+			outcome.value, outcome.unit = r.After.OutageSeconds, seconds.followedBy("of unserved slots")
 		case r.After.OnlyZone:
 			outcome.words = "never, no node is left"
 		case r.After.Unserved:
