@@ -386,8 +386,9 @@ func (db *DB) BytesOf(key wire.Key) int64 {
 // a full recount. A nonzero result indicates a bug in the simulator. The isPrimary function takes
 // an index into nodes.
 //
-// All primaries are recounted in one pass over the keys, because visiting them slot by slot would
-// miss the CPU cache for every key.
+// The slots that primaries started with are recounted in one pass over the keys, because visiting them slot by slot
+// would miss the CPU cache for every key. In the others, such as those of a promoted replica, it is the lookup by key
+// that would.
 func AccountingErrors(nodes []*DB, isPrimary func(int) bool) []int64 {
 	bytes := make([]int64, len(nodes))
 	holders := make([][]int, slots.Count) // the primaries that may have keys in each slot
@@ -405,7 +406,15 @@ func AccountingErrors(nodes []*DB, isPrimary func(int) bool) []int64 {
 		}
 		if indexed {
 			for slot := range db.keys.occupied {
-				holders[slot] = append(holders[slot], i)
+				if db.keys.initial.Has(slot) {
+					holders[slot] = append(holders[slot], i)
+					continue
+				}
+				for rank, key := range db.Index.KeysIn(slot) {
+					if db.HasNth(slot, rank) && !db.isDeleted(key) {
+						bytes[i] -= db.countedSize(key)
+					}
+				}
 			}
 		}
 	}
