@@ -432,7 +432,7 @@ func bottleneckCell(s *result.StrategyCapacity) string {
 	default:
 		cell = strings.TrimSuffix(describeReached(l)+". "+cell, ". ")
 	}
-	if when := runConditions[l.Kind]; when != "" && l.Kind != result.ShortRun {
+	if when := RunConditions[l.Kind]; when != "" && l.Kind != result.ShortRun {
 		cell = text.Capitalize(when) + ": " + cell
 	}
 	if l.Value > 0 && cell != "" {
@@ -471,10 +471,13 @@ func describeMiss(l *result.CapacityLimit) string {
 	}
 }
 
-// runConditions holds a phrase for each kind of run other than a normal one.
-var runConditions = map[result.CheckKind]string{
+// RunConditions holds a phrase for each kind of run other than a normal one.
+var RunConditions = map[result.CheckKind]string{
 	result.ShortRun:        "in a short run",
+	result.ZoneDownRun:     "with a zone down",
+	result.ScheduleRun:     "when the steps and jobs run",
 	result.SnapshotRun:     "during a snapshot",
+	result.ForkRun:         "when the nodes fork for their snapshots",
 	result.MarginRun:       "with the margin",
 	result.LightFailureRun: "after a failure at a light load",
 	result.FailureRun:      "after a failure",
@@ -492,5 +495,5 @@ func DescribeCheck(c *result.Check) string {
 
 // DescribeLimit is like [DescribeCheck] for the run at the limit of a search.
 func DescribeLimit(l *result.CapacityLimit) string {
-	return strings.TrimSpace(describeMiss(l) + " " + runConditions[l.Kind])
+	return strings.TrimSpace(describeMiss(l) + " " + RunConditions[l.Kind])
 }

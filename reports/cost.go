@@ -11,10 +11,7 @@ import (
 	"hotslot/result"
 )
 
-const (
-	unknownCost   = "unknown"
-	hoursPerMonth = 730
-)
+const unknownCost = "unknown"
 
 // totalCost formats the monthly total, such as "$4,269". It returns "" if the scenario has
 // no prices.
@@ -84,11 +81,11 @@ func costAssumptions(m *result.MonthlyCost) (notes []string) {
 	}
 	switch {
 	case m.TransferBytes == 0:
-	case m.PeakHours < hoursPerMonth && m.OffPeakLoad < 1:
+	case m.PeakHours < result.HoursPerMonth && m.OffPeakLoad < 1:
 		notes = append(notes,
 			fmt.Sprintf("Transfer assumes this load for %g hours per month and %s of it for the rest.",
 				m.PeakHours, cmp.Or(text.Percent(m.OffPeakLoad), "none")))
-	case m.PeakHours < hoursPerMonth:
+	case m.PeakHours < result.HoursPerMonth:
 		notes = append(notes,
 			"Transfer assumes this load all month. If the average is lower, set prices.off_peak_load.")
 	default:

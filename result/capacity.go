@@ -1,6 +1,7 @@
 package result
 
 import (
+	"cmp"
 	"math"
 	"slices"
 )
@@ -153,4 +154,22 @@ type CapacityCost struct {
 	// ExcludesTransfer reports whether PricePerMonth leaves out cross-zone transfer because
 	// its price is unknown.
 	ExcludesTransfer bool `json:"excludes_transfer,omitzero"`
+}
+
+// LimitOf describes why a run did not pass.
+func LimitOf(c *Check) CapacityLimit {
+	busiest := slices.MaxFunc(
+		c.Strategy.Nodes,
+		func(a, b Node) int { return cmp.Compare(a.Utilization, b.Utilization) },
+	)
+	l := CapacityLimit{Kind: c.Kind, Slot: -1, Strategy: c.Strategy, Measured: c.Miss()}
+	cause := l.Cause()
+	l.Node, l.Key = cmp.Or(cause.Name(NodeRef), busiest.ID), cause.Name(KeyRef)
+	if l.Measured != nil {
+		l.SLO = l.Measured.Condition
+	}
+	if hot := cause.Refs(SlotRef); len(hot) == 1 {
+		l.Slot = hot[0].ID
+	}
+	return l
 }

@@ -38,7 +38,10 @@ type CheckKind string
 const (
 	ShortRun        CheckKind = "short"         // an optimistic estimate of a NormalRun
 	NormalRun       CheckKind = "normal"        // nothing fails
+	ZoneDownRun     CheckKind = "zone-down"     // the nodes of one zone are absent from the start
+	ScheduleRun     CheckKind = "schedule"      // steps and jobs come at their times, and the peak is not held
 	SnapshotRun     CheckKind = "snapshot"      // every node writes a snapshot
+	ForkRun         CheckKind = "forks"         // it lasts until every node has reached its save rule
 	MarginRun       CheckKind = "with-margin"   // somewhat more load, more rare commands, and other seeds
 	LightFailureRun CheckKind = "light-failure" // nodes fail at a light load
 	FailureRun      CheckKind = "failure"       // nodes fail at the full load

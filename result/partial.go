@@ -13,4 +13,4 @@ func (c *Changes) IsPartial() bool { return c.Partial }
 func (b *Bench) IsPartial() bool { return b.Partial }
 
 // IsPartial reports whether the review was stopped before all its stages had finished.
-func (r *Review) IsPartial() bool { return len(r.Unfinished) > 0 }
+func (r *Review) IsPartial() bool { return r.Partial }

@@ -1,6 +1,9 @@
 package result
 
-// A MonthlyCost is the cost of running a strategy for a month of 730 hours. Amounts are
+// HoursPerMonth is the average month length that cloud providers use for billing.
+const HoursPerMonth = 730
+
+// A MonthlyCost is the cost of running a strategy for a month. Amounts are
 // rounded to whole units of the currency, so that they add up to the total in a report. An
 // amount is nil if its price is unknown.
 type MonthlyCost struct {

@@ -2,112 +2,283 @@ package result
 
 import (
 	"fmt"
-	"math"
 	"slices"
 
 	"hotslot/internal/metric"
-	"hotslot/internal/patch"
 )
 
 // ReviewSchema identifies the JSON format of a [Review].
-const ReviewSchema = "hotslot.review/4"
+const ReviewSchema = "hotslot.review/5"
 
-// A Review is a capacity review: a table of clusters that have been tested at a multiple of today's load.
+// A Review is a capacity review: how long today's cluster lasts, and a plan for the demand of the coming months. All of
+// its measurements are in values of type [Cell].
 type Review struct {
-	Schema   string       `json:"schema"`
-	Scenario Scenario     `json:"scenario"`
-	Model    Model        `json:"model"`
-	Release  string       `json:"release,omitzero"`  // cluster.version as written; Model has the simulated one
-	Provider string       `json:"provider,omitzero"` // of a managed cluster
-	Target   ReviewTarget `json:"target"`
-	// Verdict is Pass if the first option meets the target within the budget. Otherwise it is Inconclusive if the
-	// review was stopped or has left options untested, and Fail if not.
+	Schema   string   `json:"schema"`
+	Scenario Scenario `json:"scenario"`
+	Model    Model    `json:"model"`
+	Strategy string   `json:"strategy,omitzero"` // that describes today's cluster, if the scenario has several
+	Provider string   `json:"provider,omitzero"` // of a managed cluster
+	Currency string   `json:"currency,omitzero"` // empty if no price is known
+	// Verdict is Pass if the plan has passed every test and fits the budget, and Fail if no plan does. It is
+	// Inconclusive if the runs that would decide that were stopped, too large or undecided.
 	Verdict Verdict `json:"verdict"`
 	SavedScenario
 
-	Workloads []ReviewWorkload `json:"workloads"`
-	ExtraData int64            `json:"extra_data_bytes,omitzero"` // today's data that belongs to no workload
+	Forecast Forecast `json:"forecast"`
+	Phases   []Phase  `json:"phases"`
+	Target   Target   `json:"target"`
+	// Limits holds the share of each resource that the busiest node may use. A resource without a limit has no entry.
+	Limits   map[NodeResource]float64 `json:"limits"`
+	Headroom float64                  `json:"headroom,omitzero"`         // Limits allow for this much more, such as 0.3
+	Budget   float64                  `json:"budget_per_month,omitzero"` // 0 for none
 
-	Today Option `json:"today"` // today's cluster at today's load
-	// Options starts with the answer, which is the cheapest that meets the target or, if none does, one that has passed
-	// the most steps. The others follow in order of cost.
-	Options []Option `json:"options"`
+	Today TodaysCluster `json:"today"`
+	Plan  *Plan         `json:"plan,omitempty"` // nil if none was found
+	// Closest is the design that comes closest to the highest demand without downtime or a change to the application.
+	// It is nil if such a design serves that demand.
+	Closest      *Cell         `json:"closest,omitempty"`
+	Fixes        []Fix         `json:"fixes,omitempty"` // every plan includes them
+	Alternatives []Alternative `json:"alternatives,omitempty"`
+	// LeftOut names the strategies that are no alternative, because they do less work or no design passes with them.
+	LeftOut     []string      `json:"strategies_left_out,omitempty"`
+	Assumptions []Sensitivity `json:"assumptions"`
+	Retirement  *Retirement   `json:"retirement,omitempty"` // of the last node type; nil if none is announced
 
-	// number of options that have had a run, including those not listed
-	Tried     int      `json:"options_tried"`
-	NotTested []Option `json:"not_tested,omitempty"` // unlisted options that might have come first
-	// the strategies that are not options, because they drop work or change the load, the environment or the events
-	Situations []string `json:"strategies_left_out,omitempty"`
-	// some run did not fit in the limit on operations
-	IsOutOfOperations bool `json:"out_of_operations,omitzero"`
-	// the stages that were cut short or never started because the review was stopped
-	Unfinished []string `json:"unfinished,omitempty"`
-	IsDraft    bool     `json:"draft,omitzero"` // the review has not been stopped, and is still working on those stages
-
-	Transition *Transition `json:"transition,omitempty"` // to the first option; nil if it misses, or is today's cluster
-
-	Assumptions []Assumption `json:"assumptions"`
-	// today's cluster at the peak with the provider's figure for enhanced I/O; nil unless only that meets the target
-	TodayAtBest *Check `json:"today_at_best,omitempty"`
-	// of the first option's node type; nil if none is announced
-	Retirement *Retirement `json:"retirement,omitempty"`
-	// the time to detect a failure in seconds, if the scenario does not state it; otherwise 0
-	AssumedDetection float64 `json:"assumed_detection_s,omitzero"`
-	// the failures assume clients that time out and reload the slot map, because the scenario describes none
-	IdealClient bool   `json:"ideal_client,omitzero"`
-	EventsOff   bool   `json:"events_off,omitzero"` // the scenario has events, which were turned off
-	Currency    string `json:"currency,omitzero"`   // empty if no price is known
-	Runs        int    `json:"runs"`
+	Partial           bool `json:"partial,omitzero"`           // the review was stopped
+	IsOutOfOperations bool `json:"out_of_operations,omitzero"` // some run was too large
+	Runs              int  `json:"runs"`
 }
 
-// Find returns the option with the given role, or nil.
-func (r *Review) Find(role OptionRole) *Option {
-	if i := slices.IndexFunc(r.Options, func(o Option) bool { return o.Is(role) }); i >= 0 {
-		return &r.Options[i]
+// A Demand is the load and the amount of data at some time, as multiples of today's.
+type Demand struct {
+	Load float64 `json:"load_factor"`
+	Data float64 `json:"data_factor"`
+}
+
+// A Forecast says how demand develops.
+type Forecast struct {
+	Start      Demand  `json:"start"`                    // the demand that lasts, before it grows
+	LoadGrowth float64 `json:"load_growth,omitzero"`     // per month, such as 0.05
+	DataGrowth float64 `json:"data_growth,omitzero"`     // likewise
+	Months     int     `json:"months"`                   // before any sale; 0 if there is only a sale
+	Sale       Demand  `json:"sale,omitzero"`            // at the peak of a sale, before any growth
+	SaleHours  float64 `json:"sale_peak_hours,omitzero"` // the length of that peak; 0 if there is no sale
+}
+
+// Grows reports whether demand rises from month to month.
+func (f *Forecast) Grows() bool { return f.LoadGrowth > 0 || f.DataGrowth > 0 }
+
+// A Phase is a period with one demand, which is the highest that it reaches.
+type Phase struct {
+	Demand
+	Month  int     `json:"month"` // from 1; a sale and the time after it share one
+	Hours  float64 `json:"hours"`
+	IsSale bool    `json:"sale,omitzero"` // it covers the days for which the nodes of a sale are kept
+	// BusyHours is the time at the phase's highest load in which as much traffic would flow as does in the whole phase.
+	BusyHours float64 `json:"busy_hours"`
+}
+
+// A Design describes the servers, as an operator would order or configure them.
+type Design struct {
+	Kind         string  `json:"kind"` // the value of cluster.kind
+	Version      string  `json:"version"`
+	Shards       int     `json:"shards"`
+	Replicas     int     `json:"replicas"` // of the shard that has the most
+	Zones        int     `json:"zones"`
+	PrimaryZones []int   `json:"primary_zones"`
+	NodeType     string  `json:"node_type,omitzero"`
+	Cores        float64 `json:"cpu_limit,omitzero"` // of each pod, like PodMemory; 0 with a node type
+	PodMemory    int64   `json:"memory_limit_bytes,omitzero"`
+	IOThreads    int     `json:"io_threads"`
+	Balance      string  `json:"balance,omitzero"` // "load" or "memory" if the slots are placed by that
+	Machines     int     `json:"machines"`
+	MonthlyCost  float64 `json:"monthly_cost,omitzero"` // of the machines; 0 if their price is unknown
+}
+
+// Machine returns the node type of d or its pod size, as in "2-core, 8 GiB pods". It returns "" if d has neither.
+func (d *Design) Machine() string {
+	switch {
+	case d.NodeType != "" || d.Cores == 0:
+		return d.NodeType
+	case d.PodMemory == 0:
+		return fmt.Sprintf("%g-core pods", d.Cores)
 	}
-	return nil
+	return fmt.Sprintf("%g-core, %.4g GiB pods", d.Cores, float64(d.PodMemory)/(1<<30))
 }
 
-// WithoutAction returns the cluster whose bill the options are compared with. That is today's at the peak if it serves
-// all of that load and is not the answer, and otherwise today's at today's load.
-func (r *Review) WithoutAction() *Option {
-	if o := r.Find(UnchangedRole); o != nil && !o.Is(AnswerRole) && o.Checks[0].SLO.IsMet() {
-		return o
+// A Cell is one design under one demand, with the plain runs that have measured it.
+type Cell struct {
+	Name   string `json:"name"` // of its first run in the saved scenario
+	Design Design `json:"design"`
+	Demand
+	Rate float64 `json:"ops_per_s"` // at its peak, without rare jobs
+
+	// Use holds the demand on each limited resource of the busiest node, as a share of what the node has. It can exceed
+	// 1. If a lost zone leaves the other nodes with more, it is the share then. It leaves out the resources that look
+	// idle because another has run out.
+	Use           map[NodeResource]float64 `json:"use"`
+	RejectsWrites bool                     `json:"rejects_writes,omitzero"` // nothing more can be evicted
+	HitRate       float64                  `json:"hit_rate,omitzero"`       // of the nodes, if they evict keys
+	// TransferPerHour is the cost of the traffic between zones for an hour at this load, or 0 if it has no price.
+	TransferPerHour float64 `json:"transfer_per_hour,omitzero"`
+
+	Checks Checks `json:"runs"` // up to the first that does not pass; the first is in normal operation
+}
+
+// Bill returns the cost of the design of c for a phase. Its traffic is in proportion to that of c.
+func (c *Cell) Bill(p Phase) Bill {
+	return Bill{
+		Nodes:    c.Design.MonthlyCost * p.Hours / HoursPerMonth,
+		Transfer: c.TransferPerHour * p.BusyHours * p.Load / c.Load,
 	}
-	return &r.Today
 }
 
-// Billed returns the option whose cost stands for that of o, so that today's cluster has only one price.
-func (r *Review) Billed(o *Option) *Option {
-	if baseline := r.WithoutAction(); o.Is(UnchangedRole) && !o.Is(AnswerRole) && len(baseline.Checks) > 0 {
-		return baseline
+// A TodaysCluster describes what becomes of today's cluster if nothing is done. Its cells are nil if they were not run.
+type TodaysCluster struct {
+	Now    *Cell `json:"now,omitempty"`
+	AtPeak *Cell `json:"at_peak,omitempty"` // under the highest demand of the period
+	// With growth, Limit says when it first misses any limit. Breakdown says when it misses one that is not merely
+	// about headroom, and is nil unless that is within the period.
+	Limit     *Deadline `json:"limit,omitempty"`
+	Breakdown *Deadline `json:"breakdown,omitempty"`
+	// Without growth, MaxLoad is the capacity of the cluster with today's data and the review's limits.
+	MaxLoad *StrategyCapacity `json:"max_load,omitempty"`
+	Failure *Check            `json:"failure,omitempty"` // its worst loss of a primary or a zone; nil if not simulated
+	Trend   []TrendPoint      `json:"trend,omitempty"`
+}
+
+// A Deadline is the first month in which a cluster misses.
+type Deadline struct {
+	Month  int   `json:"month"`            // 0 if it misses today
+	Before *Cell `json:"before,omitempty"` // in the month before; nil if there is none
+	At     *Cell `json:"at"`
+}
+
+// A TrendPoint lies on the line through the cells of one design.
+type TrendPoint struct {
+	Month int `json:"month,omitzero"` // only with growth
+	Demand
+	Use      map[NodeResource]float64 `json:"use"`
+	Measured []NodeResource           `json:"measured,omitempty"` // those whose use is that of a cell
+}
+
+// A Plan gives each phase a design.
+type Plan struct {
+	Stages []Stage `json:"stages"`
+	Cost   Bill    `json:"cost"` // over all phases
+	// HighestMonth is the cost of its most expensive month, with which the budget is compared.
+	HighestMonth float64 `json:"highest_month"`
+}
+
+// A Stage is a series of phases with one design.
+type Stage struct {
+	First int   `json:"first_phase"` // index in [Review.Phases], like Last
+	Last  int   `json:"last_phase"`
+	Cell  *Cell `json:"cell"` // under the demand of the last phase, which is the highest
+	Cost  Bill  `json:"cost"`
+	// Changes lists what it begins with besides its design and the review's fixes, such as a change to the application.
+	Changes []Change `json:"changes,omitempty"`
+
+	// Only the review's own plan has the remaining fields.
+	Steps   *Transition  `json:"steps,omitempty"`   // from the cluster before it; nil if nothing changes
+	Failure *Check       `json:"failure,omitempty"` // like [TodaysCluster.Failure]
+	Trend   []TrendPoint `json:"trend,omitempty"`
+}
+
+// Peak returns the first of the stages that have the highest demand.
+func (p *Plan) Peak() *Stage {
+	peak := &p.Stages[0]
+	for i := range p.Stages {
+		if c := p.Stages[i].Cell; c.Load > peak.Cell.Load || c.Data > peak.Cell.Data {
+			peak = &p.Stages[i]
+		}
 	}
-	return o
+	return peak
 }
 
-// HasAnswer reports whether the first option fits the budget and is confirmed. Unless the verdict is Pass, it still
-// lacks its failure at the peak.
-func (r *Review) HasAnswer() bool {
-	return len(r.Options) > 0 && r.Options[0].IsConfirmed() && !r.IsOverBudget()
+// Changes returns those of all stages.
+func (p *Plan) Changes() (all []Change) {
+	for _, s := range p.Stages {
+		all = append(all, s.Changes...)
+	}
+	return all
 }
 
-// IsOverBudget reports whether the first option costs more than the budget.
-func (r *Review) IsOverBudget() bool {
-	return r.Target.Budget > 0 && len(r.Options) > 0 && r.Options[0].Cost() > r.Target.Budget
+// A Bill is the cost of some period. An amount is 0 if its price is unknown.
+type Bill struct {
+	Nodes    float64 `json:"nodes"`
+	Transfer float64 `json:"transfer"` // for traffic between zones
 }
 
-// A ReviewWorkload describes today's traffic and data of one workload, without those of its tenants.
-type ReviewWorkload struct {
-	Name      string             `json:"name"`
-	Kind      string             `json:"kind"`
-	Purpose   string             `json:"purpose,omitzero"`
-	PartOf    string             `json:"part_of,omitzero"`   // the workload of which it is a tenant
-	Rate      float64            `json:"ops_per_s,omitzero"` // the highest, or the mean of bursts; 0 for a closed loop
-	Workers   int                `json:"workers,omitzero"`
-	Mix       map[string]float64 `json:"mix,omitempty"` // share of each command
-	Keys      float64            `json:"keys"`
-	ValueSize int64              `json:"value_bytes,omitzero"` // 0 if the sizes vary
-	DataSize  float64            `json:"data_bytes,omitzero"`  // memory on all primaries; 0 if unknown
+// Plus returns the bill for both b and other.
+func (b Bill) Plus(other Bill) Bill { return Bill{b.Nodes + other.Nodes, b.Transfer + other.Transfer} }
+
+// Total returns the sum of the amounts.
+func (b Bill) Total() float64 { return b.Nodes + b.Transfer }
+
+// A Fix is a setting without which the cluster does not recover from a failure in time.
+type Fix struct {
+	Change
+	Library string `json:"library,omitzero"` // of the clients, if it is their setting
+	Without *Check `json:"without"`          // the failure that shows this
+}
+
+// An Alternative is the best plan under another condition than those of the review. It has had no failure test.
+type Alternative struct {
+	Kind AlternativeKind `json:"kind"`
+	Plan
+	TradeOffs []TradeOff `json:"trade_offs,omitempty"` // measured against the review's plan
+}
+
+// An AlternativeKind says how an [Alternative] differs from the review's plan.
+type AlternativeKind string
+
+// Values of AlternativeKind.
+const (
+	SmallerPlan       AlternativeKind = "smaller"        // it has the next smaller cluster at the highest demand
+	OnlyShardsPlan    AlternativeKind = "only-shards"    // it changes nothing but the number of shards
+	CheapestPlan      AlternativeKind = "cheapest"       // it saves too little to be worth its further changes
+	MoreReplicasPlan  AlternativeKind = "more-replicas"  // it keeps today's replicas
+	FewerReplicasPlan AlternativeKind = "fewer-replicas" // it has no more replicas than a failover needs
+	DowntimePlan      AlternativeKind = "downtime"       // it takes a move to a new cluster
+	SingleShardPlan   AlternativeKind = "single-shard"   // the provider fails it over, which is not simulated
+	ValkeyPlan        AlternativeKind = "valkey"
+	SameZoneReadsPlan AlternativeKind = "same-zone-reads"
+	StrategyPlan      AlternativeKind = "strategy" // one of the scenario's
+)
+
+// A Sensitivity is an input that the scenario does not state or that is a forecast, with what follows if it is wrong.
+type Sensitivity struct {
+	Assumption
+	// Cell is the plan under its highest demand, if the input is as [Assumption.Worse] says. It is nil if that was not
+	// run.
+	Cell *Cell `json:"cell,omitempty"`
+	// Needed is the smallest cluster like it that passes then. It is nil if Cell does, or if there is none.
+	Needed *Cell `json:"needed,omitempty"`
+}
+
+// Cells returns every cell of r. A cell that has several roles is repeated.
+func (r *Review) Cells() []*Cell {
+	all := []*Cell{r.Today.Now, r.Today.AtPeak, r.Closest}
+	for _, d := range []*Deadline{r.Today.Limit, r.Today.Breakdown} {
+		if d != nil {
+			all = append(all, d.Before, d.At)
+		}
+	}
+	var stages []Stage
+	if r.Plan != nil {
+		stages = r.Plan.Stages
+	}
+	for _, a := range r.Alternatives {
+		stages = slices.Concat(stages, a.Stages)
+	}
+	for _, s := range stages {
+		all = append(all, s.Cell)
+	}
+	for _, a := range r.Assumptions {
+		all = append(all, a.Cell, a.Needed)
+	}
+	return slices.DeleteFunc(all, func(c *Cell) bool { return c == nil })
 }
 
 // A NodeResource is something that a node can run out of.
@@ -134,133 +305,21 @@ func (r NodeResource) Metrics() []metric.ID {
 // NodeResources lists all values of [NodeResource].
 var NodeResources = []NodeResource{CPUResource, MemoryResource, BandwidthResource}
 
+// ResourcesInReview lists them in the order in which a review shows them.
+var ResourcesInReview = []NodeResource{MemoryResource, CPUResource, BandwidthResource}
+
 // Use returns the share of r that the busiest node uses in c, or 0 if r is unlimited.
 func (c *Check) Use(r NodeResource) float64 {
 	return map[NodeResource]float64{CPUResource: c.CPU, MemoryResource: c.Memory, BandwidthResource: c.Network}[r]
 }
 
-// A ReviewTarget is what an option must achieve.
-type ReviewTarget struct {
-	Target
-	Load float64 `json:"load_factor"` // the peak, as a multiple of today's load
-	// if the peak is a surge, the load in the rest of the month, as a multiple of today's; otherwise 0
-	UsualLoad  float64 `json:"usual_load,omitzero"`
-	DataGrowth float64 `json:"data_growth"` // the amount of data at the peak, as a multiple of today's
-	// the review's own limit on the utilization of any node; 0 for none
-	MaxCPU float64 `json:"max_cpu"`
-	Margin float64 `json:"margin"`                    // the SLO must also hold at this multiple of the peak
-	Growth float64 `json:"monthly_growth,omitzero"`   // of the load and the data, such as 0.05; 0 if unknown
-	Months int     `json:"months,omitzero"`           // of that growth, which Load and DataGrowth include
-	Budget float64 `json:"budget_per_month,omitzero"` // 0 for none
-}
-
-// Limit returns the share of r that a node may use at the peak, or 0 if there is no limit.
-func (t *ReviewTarget) Limit(r NodeResource) (share float64) {
-	for _, l := range t.Limits {
-		coversAllNodes := l.Caps(r.Metrics()...) && l.Quantity.Topic != metric.AboutReplicas
-		if coversAllNodes && (share == 0 || float64(l.Low) < share) {
-			share = float64(l.Low)
-		}
-	}
-	return share
-}
-
-// An Option is a cluster with the results of its runs.
-type Option struct {
-	Name  string       `json:"name"` // of its first run in the saved scenario, such as "answer" or "option-1"
-	Roles []OptionRole `json:"roles,omitempty"`
-	// Number counts the alternatives from 1. It is 0 for the answer, and for an option that only explains it.
-	Number int `json:"number,omitzero"`
-
-	Strategy string `json:"strategy"` // of the scenario
-	// the overrides of that strategy that give the cluster, as path=value
-	Settings       patch.Patch `json:"settings"`
-	NodeType       string      `json:"node_type,omitzero"` // empty if unknown
-	Cores          float64     `json:"cpu_limit,omitzero"` // of each pod, like PodMemory; 0 with a node type
-	PodMemory      int64       `json:"memory_limit_bytes,omitzero"`
-	Shards         int         `json:"shards"`
-	Replicas       int         `json:"replicas"`              // of the shard that has the most
-	FewestReplicas int         `json:"fewest_replicas"`       // of any shard
-	NeedsQuorum    bool        `json:"needs_quorum,omitzero"` // a failover takes a majority of the primaries
-	Changes        []Change    `json:"changes"`               // the other differences from today's cluster
-	// the slots of each primary in its run at the peak, such as "0-99, 200"; nil for equal ranges
-	SlotRanges []string `json:"slot_ranges,omitempty"`
-
-	Verdict   Verdict           `json:"verdict,omitzero"` // empty if it has missed nothing, but has not had every run
-	Checks    Checks            `json:"runs"`             // the first is in normal operation
-	TradeOffs []TradeOff        `json:"trade_offs,omitempty"`
-	Capacity  *StrategyCapacity `json:"max_load,omitempty"` // without headroom; nil if it was not searched for
-	// the multiple of today's load up to which short runs meet the SLO, if Capacity was not searched for with plain
-	// runs but only has one below that load; otherwise 0
-	EstimatedMaxLoad float64 `json:"estimated_max_load,omitzero"`
-	// what is exhausted just above the maximum load; empty if the SLO is missed before anything is
-	Bottleneck NodeResource `json:"bottleneck,omitzero"`
-}
-
-// An OptionRole is a reason why a review lists an option. An alternative may have none.
-type OptionRole string
-
-// Values of OptionRole. At most one option has each.
-const (
-	AnswerRole    OptionRole = "answer"
-	UnchangedRole OptionRole = "today-at-peak"
-	// the answer with fewer shards or, if it has the fewest, on cheaper nodes; it misses the target
-	SmallerRole OptionRole = "smaller"
-	ParentRole  OptionRole = "without-fix" // the answer without the changes that were added last; it misses the target
-	// the answer on cheaper machines, which pass in normal operation but miss a later test
-	NearMissRole OptionRole = "near-miss"
-
-	// Each of these is the cheapest of its kind that has missed nothing.
-	ValkeyRole              OptionRole = "on-valkey"
-	CaveatRole              OptionRole = "with-caveat" // it is cheaper than the answer, but has a change with a caveat
-	NoApplicationChangeRole OptionRole = "without-application-change"
-	TodaysNodesRole         OptionRole = "on-todays-nodes"
-	TodaysReplicasRole      OptionRole = "with-todays-replicas"
-	NoHeadroomRole          OptionRole = "without-cpu-limit" // it ignores [ReviewTarget.MaxCPU], and is cheaper for it
-)
-
-// Is reports whether o has the given role.
-func (o *Option) Is(role OptionRole) bool { return slices.Contains(o.Roles, role) }
-
-// IsCompared reports whether o is the answer, today's cluster or the next smaller one.
-func (o *Option) IsCompared() bool {
-	return o.Is(AnswerRole) || o.Is(UnchangedRole) || o.Is(SmallerRole)
-}
-
-// IsConfirmed reports whether o has missed nothing, and has passed with a margin and after a failure at a light load.
-func (o *Option) IsConfirmed() bool {
-	return o.Checks.Passed() && o.Checks.Find(MarginRun) != nil && o.Checks.Find(LightFailureRun) != nil
-}
-
-// Machine returns the node type of o or its pod size, as in "2-core, 8 GiB pods". It returns ""
-// if o has neither.
-func (o *Option) Machine() string {
-	switch {
-	case o.NodeType != "" || o.Cores == 0:
-		return o.NodeType
-	case o.PodMemory == 0:
-		return fmt.Sprintf("%g-core pods", o.Cores)
-	}
-	return fmt.Sprintf("%g-core, %.4g GiB pods", o.Cores, float64(o.PodMemory)/(1<<30))
-}
-
-// Cost returns the monthly cost as [MonthlyCost.Total] does, or NaN if it is unknown.
-func (o *Option) Cost() float64 {
-	if len(o.Checks) == 0 || o.Checks[0].Monthly == nil || o.Checks[0].Monthly.Nodes == nil {
-		return math.NaN()
-	}
-	total, _ := o.Checks[0].Monthly.Total()
-	return total
-}
-
-// A Change is one step from today's cluster to an option.
+// A Change is a part of a [Plan] that its designs do not show, such as a client setting.
 type Change struct {
 	Name string `json:"name"` // such as "remove-hash-tag"
 	// an imperative phrase, such as "remove the {acme} hash tag"
-	Action             string `json:"action"`
-	TradeOff           string `json:"trade_off,omitzero"`           // what it costs besides money, as a clause
-	Caveat             string `json:"caveat,omitzero"`              // see [Strategy.Caveats]
-	ChangesApplication bool   `json:"changes_application,omitzero"` // it changes keys, commands or where reads go
+	Action   string `json:"action"`
+	TradeOff string `json:"trade_off,omitzero"` // what it costs besides money, as a clause
+	Caveat   string `json:"caveat,omitzero"`    // see [Strategy.Caveats]
 }
 
 // A Retirement is the announced end of a managed service. Dates are written as YYYY-MM-DD.
@@ -286,7 +345,7 @@ type Assumption struct {
 	Source string `json:"source"`         // where the value comes from
 	URL    string `json:"url,omitzero"`   // of the source, if readers need it to judge the range
 	Worse  string `json:"worse,omitzero"` // the unfavorable end of its range, such as "20% more data"; may be empty
-	Check  *Check `json:"run,omitempty"`  // the first option at the peak with that value; nil if it was not run
+	Check  *Check `json:"run,omitempty"`  // the answer of a capacity search with that value; may be nil
 }
 
 // A Basis says how well founded an [Assumption] is.

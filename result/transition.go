@@ -2,8 +2,8 @@ package result
 
 import "hotslot/internal/patch"
 
-// A Transition lists the steps from today's cluster to another, in the order in which to take them. All of its
-// numbers are for today's load and today's data.
+// A Transition lists the steps from one cluster to another, in the order in which to take them. All of its
+// numbers are for the load and the data at the time of the steps.
 type Transition struct {
 	Provider string           `json:"provider,omitzero"` // the managed service; empty for a self-hosted cluster
 	Start    ClusterState     `json:"start"`
@@ -25,22 +25,10 @@ func (t *Transition) Runs() (runs []PlainRun) {
 
 // A ClusterState describes the cluster before or after a step of a [Transition].
 type ClusterState struct {
-	Kind      string  `json:"kind"` // the value of cluster.kind
-	Version   string  `json:"version"`
-	Shards    int     `json:"shards"`
-	Replicas  int     `json:"replicas"` // of the shard that has the most
-	Zones     int     `json:"zones"`
-	NodeType  string  `json:"node_type,omitzero"`
-	Cores     float64 `json:"cpu_limit,omitzero"` // of each pod, like PodMemory; 0 with a node type
-	PodMemory int64   `json:"memory_limit_bytes,omitzero"`
+	Design
 	// Use holds the share of each resource that the busiest node needs, or 0 if the resource is unlimited. CPU and
 	// bandwidth are estimated from a short run.
 	Use map[NodeResource]float64 `json:"use"`
-}
-
-// Machine is like [Option.Machine].
-func (c *ClusterState) Machine() string {
-	return (&Option{NodeType: c.NodeType, Cores: c.Cores, PodMemory: c.PodMemory}).Machine()
 }
 
 // A StepKind says what a [TransitionStep] changes.
@@ -65,7 +53,7 @@ const (
 // A TransitionStep is one thing to do.
 type TransitionStep struct {
 	Kind     StepKind     `json:"kind"`
-	Changes  []Change     `json:"changes,omitempty"`  // those of the option that it carries out
+	Changes  []Change     `json:"changes,omitempty"`  // those of the plan that it carries out
 	Settings patch.Patch  `json:"settings,omitempty"` // of the scenario, without the shards and their slots
 	After    ClusterState `json:"after"`
 	// Exceeds is a resource that is over its limit after the step, because no order avoids that. It is usually empty.

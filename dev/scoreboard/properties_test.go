@@ -239,7 +239,7 @@ rate = "1000/s"
 		if err != nil {
 			t.Fatal(err)
 		}
-		return []any{c.Factor, c.Limit.Node, c.Limit.Key, r.Verdict, r.Options[0].Settings, r.Assumptions, r.Runs}
+		return []any{c.Factor, c.Limit.Node, c.Limit.Key, r.Verdict, r.Plan, r.Assumptions, r.Runs}
 	}
 	want := answers(file)
 	edited, pairs := rename(reverse(file, false), "strategy")

@@ -31,7 +31,6 @@ type answerKind[T any] struct {
 	saved      func(*T) *result.SavedScenario // nil if the answer has no scenario that confirms it
 	junit      func(io.Writer, *T) error      // nil if the answer has no JUnit report
 	isPartial  func(*T) bool
-	hasDrafts  bool
 }
 
 var (
@@ -59,7 +58,7 @@ var (
 	reviewAnswer = answerKind[result.Review]{
 		jsonFile: "review.json", name: "review", document: reviewdoc.Document,
 		charts: plots.ForReview, chartNames: plots.ReviewNames, isPartial: (*result.Review).IsPartial,
-		saved: func(r *result.Review) *result.SavedScenario { return &r.SavedScenario }, hasDrafts: true,
+		saved: func(r *result.Review) *result.SavedScenario { return &r.SavedScenario },
 	}
 )
 
@@ -181,55 +180,19 @@ func (k answerKind[T]) deliver(m *Main, to destination, found *T) error {
 }
 
 // save writes an answer to the directory of --out, if any, and returns the paths of the files. A partial answer
-// never replaces a complete one; if the kind has drafts, it becomes one.
+// never replaces a complete one.
 func (k answerKind[T]) save(m *Main, to destination, found *T) ([]string, error) {
 	if to.out == "" {
 		return nil, nil
 	}
 	if k.isPartial(found) && k.hasCompleteAnswer(to.out) {
 		m.warnOfKeptResult(to.out)
-		if !k.ownsDraft(to) {
-			return nil, nil
-		}
-		return k.write(m, to, to.draftDir(), found)
+		return nil, nil
 	}
-	paths, err := k.write(m, to, outdir.Dir{Path: to.out, Inputs: to.inputs}, found)
-	if err == nil && k.ownsDraft(to) {
-		err = to.draftDir().Clear()
-	}
-	return paths, err
-}
-
-// saveDraft writes an incomplete answer next to any earlier one. It returns the path of its page, or "" without --out.
-func (k answerKind[T]) saveDraft(m *Main, to destination, found *T) (string, error) {
-	if to.out == "" {
-		return "", nil
-	}
-	if !k.ownsDraft(to) {
-		return "", fmt.Errorf("%s holds other results", to.draftDir())
-	}
-	_, err := k.write(m, to, to.draftDir(), found)
-	return filepath.Join(to.draftDir().String(), k.name+".html"), err
-}
-
-// ownsDraft reports whether the kind has drafts, and their directory holds no results other than one.
-func (k answerKind[T]) ownsDraft(to destination) bool {
-	dir := outdir.Dir{Path: to.draftDir().String()}
-	_, err := os.Lstat(filepath.Join(dir.Path, outdir.ManifestName))
-	return k.hasDrafts && (err != nil || dir.Owns(k.jsonFile) && !k.hasCompleteAnswer(dir.Path))
-}
-
-func (to destination) draftDir() outdir.Dir {
-	return outdir.Dir{Path: to.out, Subdir: "draft", Inputs: to.inputs}
-}
-
-// write writes the files of an answer to dir.
-func (k answerKind[T]) write(m *Main, to destination, dir outdir.Dir, found *T) ([]string, error) {
 	if k.saved != nil && k.saved(found).Text != "" {
-		to.out = dir.String()
 		k.saved(found).Command = to.confirmationCommand()
 	}
-	return m.writeOutputs(dir, k.outputs(found), k.charts(found))
+	return m.writeOutputs(outdir.Dir{Path: to.out, Inputs: to.inputs}, k.outputs(found), k.charts(found))
 }
 
 // hasCompleteAnswer reports whether dir holds an answer that is not known to be partial.

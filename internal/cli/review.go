@@ -14,7 +14,6 @@ import (
 
 	"hotslot/internal/patch"
 	"hotslot/internal/scenario"
-	"hotslot/internal/search/capacity"
 	"hotslot/internal/search/review"
 	"hotslot/internal/text"
 	"hotslot/reports/reviewdoc"
@@ -27,51 +26,51 @@ type reviewFlags struct {
 	review.Options
 	overrides          scenario.Options
 	format, out, cache string
-	quiet              bool
+	quiet, details     bool
 }
 
 func (m *Main) reviewCommand() *cobra.Command {
 	f := &reviewFlags{Options: review.Options{Load: 1}}
 	f.cmd = &cobra.Command{
 		Use:   "review SCENARIO",
-		Short: "Write a capacity review: tested options, their costs and their failures",
-		Long: `Test clusters, cheapest first, until one serves a multiple of today's load with
-headroom and recovers from the loss of a primary or of an availability zone. The
-review tries shards, replicas, node types or pod sizes, slots balanced by load or
-memory, a shard for the hottest slot, replica and same-zone reads, I/O threads,
-the scenario's other strategies, and the mitigations that advise knows, as far as
-the provider allows them. It prints an estimate first, and then tests it.
+		Short: "Write a capacity review: how long the cluster lasts, and a plan with its cost",
+		Long: `Say how long today's cluster lasts, what runs out, and which servers to have when:
+for growth, for a sale, or to save money. A plan chooses node types or pod sizes,
+shards, replicas, I/O threads and the placement of the slots, as far as the
+provider allows. It must stay within the limits in every month, and recover from
+the loss of a primary or of an availability zone. It changes the application only
+if no servers are enough.
 
-With --out, write the review as a document: review.md with its charts, and a
-printable review.html. A draft appears in DIR/draft once the answer is confirmed.
-The runs are saved as confirm.toml, which simulate run repeats. To allow a longer
-recovery than 60s, add --slo 'recovery_time < 2m'.
+With --out, write the review as a document: review.md with its chart, and a
+printable review.html. The runs are saved as confirm.toml, which simulate run
+repeats. To allow a longer recovery than 60s, add --slo 'recovery_time < 2m'.
 
-The exit status is 3 if no option meets the target within the budget, and 6 if
-some are then left untested. After an interrupt or --max-time, the review
-keeps the results that it has.`,
+The exit status is 3 if no plan passes within the budget, and 6 if the plan could
+not be confirmed. After an interrupt or --max-time, the review keeps the results
+that it has.`,
 		Example: `  simulate init --from capacity-review my.toml
-  simulate review my.toml --load 3 --surge-hours 96 --out review
-  simulate review my.toml --growth 4% --months 12
-  simulate review my.toml --load 3 --data-growth 1.5 --budget 9000`,
+  simulate review my.toml --growth 4% --out review
+  simulate review my.toml --load 3 --surge-hours 6
+  simulate review my.toml --headroom 30%`,
 		Args:              argsBetween(1, 1),
 		ValidArgsFunction: completeScenarios,
 		RunE:              func(cmd *cobra.Command, args []string) error { return m.review(cmd.Context(), args[0], f) },
 	}
+	f.add("growth", "plan for load and data that grow by `PERCENT` per month", parseInto(&f.Growth, parseGrowth))
+	f.add("months", "plan for `N` months of growth (default 12)", parseInto(&f.Months, parseMonths))
+	f.add("load", "plan for `FACTOR` times today's load (default 1)", parseInto(&f.Load, parseFactor))
+	f.add("surge-hours", "treat --load as a sale whose peak lasts this many `HOURS`", f.setSurgeHours)
 	f.add(
-		"load",
-		"plan for `FACTOR` times today's load, as lasting growth (default 1)",
-		parseInto(&f.Load, parseFactor),
+		"data-growth",
+		"plan for this `AMOUNT` of data: a multiple of today's, such as 1.5, or a rate, such as 3%/month",
+		f.setDataGrowth,
 	)
-	f.add("surge-hours", "bill --load for only this many `HOURS` per month, as in a sale", f.setSurgeHours)
-	f.add("data-growth", "plan for `FACTOR` times today's data (default 1)", parseInto(&f.DataGrowth, parseFactor))
+	f.add("headroom", "lower the limits on CPU, memory and bandwidth, so that `PERCENT` more would fit",
+		parseInto(&f.Headroom, parseGrowth))
 	f.add("max-cpu", "keep every node below this `PERCENT` of CPU at the peak; 100% means no limit (default 70%)",
 		parseInto(&f.MaxCPU, parseUtilization))
-	f.add("budget", "spend at most `AMOUNT` per month, in the currency of the prices",
+	f.add("budget", "spend at most `AMOUNT` in any month, in the currency of the prices",
 		parseInto(&f.Budget, parseAmount))
-	f.add("growth", "say how long the cluster lasts if load and data grow by `PERCENT` per month",
-		parseInto(&f.Growth, parseGrowth))
-	f.add("months", "with --growth, find a cluster that lasts `N` months", parseInto(&f.Months, parseMonths))
 	f.addOperations(&f.Operations)
 	f.addStrategy("treat the strategy with this `NAME` as today's cluster (default: the baseline)",
 		storeIn(&f.Strategy))
@@ -79,6 +78,7 @@ keeps the results that it has.`,
 	f.addSet(&f.overrides.Set)
 	f.addAllowExternalFiles(&f.overrides.AllowExternalFiles)
 	f.addFormat(&f.format, answerFormats)
+	f.addBool("details", "print the alternatives and the assumptions too", &f.details)
 	f.addOut(&f.out)
 	f.addJobs(&f.Jobs)
 	f.addCache(&f.cache)
@@ -95,9 +95,11 @@ func parseUtilization(s string) (float64, error) {
 	return percent / 100, nil
 }
 
+const perMonth = "/month"
+
 // parseGrowth parses a percentage such as "5%" and returns it as a fraction.
 func parseGrowth(s string) (float64, error) {
-	percent, err := parsePercent(s)
+	percent, err := parsePercent(strings.TrimSuffix(s, perMonth))
 	if err != nil || percent <= 0 {
 		return 0, fmt.Errorf("%q is not a percentage above 0, such as 5%%", s)
 	}
@@ -106,7 +108,7 @@ func parseGrowth(s string) (float64, error) {
 
 // parseAmount parses an amount of money such as "5000" or "$5,000/month".
 func parseAmount(s string) (float64, error) {
-	digits := strings.ReplaceAll(strings.TrimSuffix(strings.TrimPrefix(s, "$"), "/month"), ",", "")
+	digits := strings.ReplaceAll(strings.TrimSuffix(strings.TrimPrefix(s, "$"), perMonth), ",", "")
 	amount, err := strconv.ParseFloat(digits, 64)
 	if err != nil || !(amount > 0 && amount < 1e12) {
 		return 0, fmt.Errorf("%q is not a positive amount, such as 5000", s)
@@ -123,6 +125,20 @@ func parseMonths(s string) (int, error) {
 	return n, nil
 }
 
+// setDataGrowth parses the value of --data-growth.
+func (f *reviewFlags) setDataGrowth(s string) error {
+	rate, isRate := strings.CutSuffix(s, "%"+perMonth)
+	percent, err := parsePercent(rate)
+	if isRate && err == nil {
+		f.DataGrowth = new(percent / 100)
+		return nil
+	}
+	if f.Data, err = parseFactor(s); err != nil {
+		return fmt.Errorf("%q is neither a factor from 0.001 to 1000, such as 1.5, nor a rate, such as 3%%/month", s)
+	}
+	return nil
+}
+
 // setSurgeHours parses the value of --surge-hours.
 func (f *reviewFlags) setSurgeHours(s string) error {
 	hours, err := strconv.ParseFloat(strings.TrimSuffix(s, "h"), 64)
@@ -133,27 +149,17 @@ func (f *reviewFlags) setSurgeHours(s string) error {
 	return nil
 }
 
-// observe makes the review write its drafts and, unless it is quiet, log its progress. A bar would need the number of
-// runs, which depends on what they find.
-func (m *Main) observe(f *reviewFlags, to destination, progress *log.Logger, start time.Time) {
+// observe makes the review log its progress. A bar would need the number of runs, which depends on what they find.
+func (f *reviewFlags) observe(progress *log.Logger, start time.Time) {
 	f.OnStage = func(name string, number, of int) {
 		progress.Printf("stage %d of %d, %s (%.0f s so far)", number, of, name, time.Since(start).Seconds())
 	}
-	f.OnEstimate = func(o *result.Option, currency string) { progress.Print(reviewdoc.Estimate(o, currency)) }
-	f.OnTest = func(o *result.Option) { progress.Print("  testing ", reviewdoc.Describe(o)) }
+	f.OnPlan = func(designs []result.Design) { progress.Print("  confirming ", reviewdoc.ListDesigns(designs)) }
 	f.OnAdvance = logLongRuns(progress)
-	f.OnDraft = func(r *result.Review) {
-		progress.Print(reviewdoc.Confirmed(r))
-		if page, err := reviewAnswer.saveDraft(m, to, r); err != nil {
-			m.warn("cannot write the draft: %v", err)
-		} else if page != "" {
-			progress.Print("wrote a draft: ", text.Key(page))
-		}
-	}
 }
 
 func (m *Main) review(ctx context.Context, file string, f *reviewFlags) error {
-	if f.Months > 0 && f.Growth == 0 {
+	if f.Months > 0 && f.Growth == 0 && f.DataGrowth == nil {
 		return errors.New("--months requires --growth, such as --growth 5%")
 	}
 	asked := f.overrides
@@ -170,7 +176,8 @@ func (m *Main) review(ctx context.Context, file string, f *reviewFlags) error {
 	if err := checkOneStrategy(loaded[0], asked.Strategies); err != nil {
 		return err
 	}
-	to := destination{format: f.format, out: f.out, inputs: inputFiles([]string{file}, loaded), quiet: f.quiet}
+	to := destination{format: f.format, out: f.out, quiet: f.quiet, details: f.details}
+	to.inputs = inputFiles([]string{file}, loaded)
 	err := reviewAnswer.check(to)
 	if err == nil {
 		f.Jobs, err = fitJobs(m.budget, f.Jobs, loaded[0])
@@ -186,19 +193,19 @@ func (m *Main) review(ctx context.Context, file string, f *reviewFlags) error {
 	if f.quiet {
 		progress.SetOutput(io.Discard)
 	}
-	m.observe(f, to, progress, start)
+	f.observe(progress, start)
 	ctx = m.interruptible(ctx)
 	r, err := review.Run(ctx, loaded[0], f.Options)
 	switch {
 	case r != nil:
-	case errors.Is(err, capacity.ErrUnlimited), errors.As(err, new(review.InputError)):
+	case errors.As(err, new(review.InputError)):
 		return m.fail(inputError(file + ": " + err.Error()))
 	case err != nil:
 		return m.fail(fmt.Errorf("%s: %w", file, err))
 	}
 	to.timing = fmt.Sprintf("%s: %d runs in %.1f s\n", text.Key(file), r.Runs, time.Since(start).Seconds())
 	if f.out == "" && f.format == textFormat {
-		to.timing += "To write the full review with its charts, add --out DIR.\n"
+		to.timing += "Add --out DIR for the document with its chart, or --details for more.\n"
 	}
 	if err := reviewAnswer.deliver(m, to, r); err != nil {
 		return m.fail(err)

@@ -19,7 +19,7 @@ var commandChoices = [][]string{
 	{"  run", "What happens in this setup, and which of my strategies work?"},
 	{"  advise", "What should I change to fix this problem?"},
 	{"  capacity", "How much load can it take, or how many nodes do I need?"},
-	{"  review", "What should I buy, at what cost, and does it survive failures?"},
+	{"  review", "How long will it last, what do we need when, and at what cost?"},
 }
 
 // savingFlags are the flags with which a command saves its result. Such a command finishes even if nobody reads

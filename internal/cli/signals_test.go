@@ -8,7 +8,6 @@ import (
 	"os/exec"
 	"os/signal"
 	"path/filepath"
-	"slices"
 	"strings"
 	"syscall"
 	"testing"
@@ -150,7 +149,7 @@ func TestFullDiskLeavesNoFiles(t *testing.T) {
 }
 
 func TestPartialAnswerNeverReplacesCompleteOne(t *testing.T) {
-	testPartialAnswer(t, reviewAnswer, `{"unfinished": ["failures"]}`, &result.Review{Unfinished: []string{"sizing"}})
+	testPartialAnswer(t, reviewAnswer, `{"partial": true}`, &result.Review{Partial: true})
 	testPartialAnswer(t, capacityAnswer, `{"partial": true}`, &result.Capacity{Partial: true})
 	testPartialAnswer(t, adviceAnswer, `{"partial": true}`, &result.Advice{Partial: true})
 	testPartialAnswer(t, changesAnswer, `{"partial": true}`, &result.Changes{Partial: true})
@@ -181,9 +180,6 @@ func testPartialAnswer[T any](t *testing.T, kind answerKind[T], savedPartial str
 	m := newMain()
 	m.Stderr = io.Discard
 	paths, err := kind.save(m, destination{out: dir.Path}, partial)
-	paths = slices.DeleteFunc(paths, func(path string) bool {
-		return kind.hasDrafts && filepath.Dir(path) == filepath.Join(dir.Path, "draft")
-	})
 	if len(paths) > 0 || err != nil || fileContent(t, filepath.Join(dir.Path, kind.jsonFile)) != "{}" {
 		t.Errorf("%s: a partial answer wrote %q, with the error %v", kind.jsonFile, paths, err)
 	}

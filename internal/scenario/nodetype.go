@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
-	"strconv"
 	"strings"
 	"time"
 
@@ -278,46 +277,21 @@ func (c *Cluster) writtenRelease() string { return cmp.Or(c.release, c.Version) 
 // Engine returns the server product, which determines node prices.
 func (c *Cluster) Engine() catalog.Engine { return catalog.EngineOf(c.writtenRelease()) }
 
-// NodeFigures returns the figures that s uses for its node type, each with its basis and
-// source. Those that the scenario overrides are marked as specified. It returns nil if
-// there is no node type.
-func (s *Settings) NodeFigures() []catalog.Figure {
-	if s.Node.Hardware == nil {
-		return nil
-	}
-	t, engine := *s.Node.Hardware, s.Cluster.Engine()
-	t.Speed, t.BurstBandwidth = s.Node.Speed, s.Network.NodeBurst.Bandwidth
-	t.Prices, t.TransferPrice = map[catalog.Engine]catalog.Price{engine: s.Billing.Node}, s.Billing.Transfer
-	figures := t.Figures(engine)
-	for _, o := range s.typeLimits() {
-		if o.used == o.listed {
-			continue
-		}
-		f := &figures[slices.IndexFunc(figures, func(f catalog.Figure) bool { return f.Setting == o.setting })]
-		*f = catalog.Figure{Name: f.Name, Setting: f.Setting, Value: "no limit", Basis: catalog.Specified}
-		if o.used > 0 {
-			f.Value = o.format(o.used)
-		}
-	}
-	return figures
-}
-
 // A typeLimit is a setting whose default comes from the node type.
 type typeLimit struct {
 	setting      string
 	used, listed int64 // in the scenario and in the catalog; 0 means no limit
-	format       func(int64) string
 }
 
 // typeLimits returns the limits of the node type, which s must have.
 func (s *Settings) typeLimits() []typeLimit {
-	t, count := s.Node.Hardware, func(n int64) string { return strconv.FormatInt(n, 10) }
+	t := s.Node.Hardware
 	return []typeLimit{
-		{"cluster.cores", int64(s.Cluster.Cores), int64(t.Cores), count},
-		{"node.io_threads", int64(s.Node.IOThreads), 1, count},
-		{"node.maxmemory", s.Node.Maxmemory, t.UsableMemory(), catalog.FormatMemory},
-		{"network.node_bandwidth", s.Network.NodeBandwidth, t.Bandwidth, catalog.FormatBandwidth},
-		{"node.maxclients", int64(s.Node.Maxclients), int64(t.MaxClients), count},
+		{"cluster.cores", int64(s.Cluster.Cores), int64(t.Cores)},
+		{"node.io_threads", int64(s.Node.IOThreads), 1},
+		{"node.maxmemory", s.Node.Maxmemory, t.UsableMemory()},
+		{"network.node_bandwidth", s.Network.NodeBandwidth, t.Bandwidth},
+		{"node.maxclients", int64(s.Node.Maxclients), int64(t.MaxClients)},
 	}
 }
 

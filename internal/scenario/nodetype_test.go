@@ -150,21 +150,6 @@ func TestNodeTypeNotes(t *testing.T) {
 	}
 }
 
-func TestNodeFigures(t *testing.T) {
-	s := lastSettings(t, r7gLarge+"node.maxmemory = '2GiB'\nnetwork.node_bandwidth = 0\nprices.machine = '$0.1/h'")
-	got := map[string]string{}
-	for _, f := range s.NodeFigures() {
-		got[f.Setting] = f.Value + ", " + string(f.Basis)
-	}
-	for setting, want := range map[string]string{"cluster.cores": "2, published", "node.maxmemory": "2 GiB, specified",
-		"network.node_bandwidth": "no limit, specified", "prices.machine": "$0.1/h, specified",
-		"node.costs.speed": "1 (0.75 to 1.25), derived"} {
-		if got[setting] != want {
-			t.Errorf("%s is %q, want %q", setting, got[setting], want)
-		}
-	}
-}
-
 func TestNodeTypeErrors(t *testing.T) {
 	checkSingleErrors(t, map[string]string{
 		"node.type = 'r7g.large'":                `Did you mean "cache.r7g.large"?`,

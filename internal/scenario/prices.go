@@ -71,7 +71,7 @@ func (s *Settings) MonthlyCost(measured *result.Cost) *result.MonthlyCost {
 	}
 	if b.SurgeHours > 0 && s.LoadFactor() > b.UsualLoad {
 		m.PeakHours, m.IsSurge = b.SurgeHours, true
-		m.OffPeakLoad = billedHours(b.PeakHours, b.OffPeakLoad) / HoursPerMonth * b.UsualLoad / s.LoadFactor()
+		m.OffPeakLoad = b.MeanLoad() * b.UsualLoad / s.LoadFactor()
 	}
 	if b.Node.Known() {
 		m.NodePrice = b.Node.Format("h")
@@ -80,11 +80,7 @@ func (s *Settings) MonthlyCost(measured *result.Cost) *result.MonthlyCost {
 	if b.Node.Region != "" {
 		m.PriceList = s.Cluster.Engine().String() + " on demand in " + b.Node.Region + ", " + b.Node.Source.When()
 	}
-	bytesPerSecond := measured.ZoneBytes
-	if b.FreeReplication {
-		bytesPerSecond = measured.ClientZoneBytes
-	}
-	m.TransferBytes = bytesPerSecond * billedHours(m.PeakHours, m.OffPeakLoad) * 3600
+	m.TransferBytes = b.billedRate(measured) * billedHours(m.PeakHours, m.OffPeakLoad) * 3600
 	if b.Transfer.Known() {
 		m.TransferPrice = b.Transfer.Format("GB")
 	}
@@ -93,6 +89,23 @@ func (s *Settings) MonthlyCost(measured *result.Cost) *result.MonthlyCost {
 	}
 	return m
 }
+
+// billedRate returns the bytes per second of a run that are billed as traffic between zones.
+func (b *Billing) billedRate(measured *result.Cost) float64 {
+	if b.FreeReplication {
+		return measured.ClientZoneBytes
+	}
+	return measured.ZoneBytes
+}
+
+// TransferPerHour returns the cost of the traffic between zones for an hour at the load of a run, or 0 if the price is
+// unknown.
+func (b *Billing) TransferPerHour(measured *result.Cost) float64 {
+	return b.Transfer.Amount * b.billedRate(measured) * 3600 / 1e9
+}
+
+// MeanLoad returns the mean load of an ordinary month as a share of its peak.
+func (b *Billing) MeanLoad() float64 { return billedHours(b.PeakHours, b.OffPeakLoad) / HoursPerMonth }
 
 // billedHours returns the hours at the peak load that would transfer as much as a whole month does.
 func billedHours(peakHours, offPeakLoad float64) float64 {

@@ -11,10 +11,10 @@ import (
 )
 
 // Basis says how the values in a scenario were obtained. It does not affect a run. A
-// capacity review reports it, and tries a wider range for a guess than for a measurement.
+// capacity review tries other values for a guess.
 // Every verdict starts with the caveats in its Evidence, and is inconclusive if an input there is invented.
 type Basis struct {
-	Measured []string `toml:"measured" about:"paths of the settings or tables that were measured, such as [\"node.costs.speed\"]; simulate review calls the others stated"`
+	Measured []string `toml:"measured" about:"paths of the settings or tables that were measured, such as [\"node.costs.speed\"]; simulate review does not vary them"`
 	Guessed  []string `toml:"guessed" about:"paths of the settings or tables that are guesses, such as [\"network.latency\"]; simulate review tries other values for them"`
 	result.Evidence
 }

@@ -52,7 +52,7 @@ var (
 	ResultNames = []string{"throughput", "p99", "goal", "backlog", "cpu",
 		"sweep-goal", "sweep-throughput", "sweep-p99"}
 	CapacityNames = []string{"max-throughput", "p99-vs-load", "required", "p99-vs-setting"}
-	ReviewNames   = []string{"options", "p99-vs-load", "failure"}
+	ReviewNames   = []string{"plan"}
 	BenchNames    = []string{"throughput-vs-load", "p99-vs-load"}
 	// A comparison adds a chart for each metric that changes.
 	ChangesNames = metric.Names([]metric.ID{metric.Throughput, metric.P99})

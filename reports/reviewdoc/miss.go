@@ -4,89 +4,87 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"strings"
 
 	"hotslot/internal/metric"
+	"hotslot/internal/rule"
 	"hotslot/internal/text"
 	"hotslot/reports"
 	"hotslot/result"
 )
 
-// describeMiss returns a clause that says why a run does not pass, such as "memory is at 88% (limit 80%)".
-func (v *review) describeMiss(c *result.Check) string {
+// overused returns the resources that exceed their limits in a cell, the worst first.
+func (v *review) overused(c *result.Cell) []result.NodeResource {
+	all := slices.DeleteFunc(slices.Clone(result.NodeResources), func(r result.NodeResource) bool {
+		return v.Limits[r] == 0 || c.Use[r] <= v.Limits[r]
+	})
+	slices.SortStableFunc(all, func(a, b result.NodeResource) int {
+		return cmp.Compare(c.Use[b]/v.Limits[b], c.Use[a]/v.Limits[a])
+	})
+	return all
+}
+
+// formatUse formats the use of a resource, with a decimal if it would otherwise look like its limit.
+func (v *review) formatUse(c *result.Cell, r result.NodeResource) string {
+	if text.Percent(c.Use[r]) == text.Percent(v.Limits[r]) {
+		return text.Share.Short(c.Use[r])
+	}
+	return text.Percent(c.Use[r])
+}
+
+// describeMiss returns a clause that says why a cell does not pass, such as "memory is at 88% (limit 80%)".
+func (v *review) describeMiss(c *result.Cell) string {
+	if c.RejectsWrites {
+		return "memory is full and writes fail"
+	}
+	var clauses []string
+	for _, r := range v.overused(c) {
+		clauses = append(clauses,
+			fmt.Sprintf("%s is at %s (limit %s)", r, v.formatUse(c, r), text.Share.Short(v.Limits[r])))
+	}
+	run := c.Checks.Deciding()
+	if clauses == nil {
+		return describeRun(run)
+	}
+	if c.HitRate > 0 {
+		clauses = append(clauses, "evictions lower the hit ratio to "+text.Percent(c.HitRate))
+	}
+	return text.List(clauses) + condition(run)
+}
+
+// describeRun returns a clause that says why a run does not pass.
+func describeRun(c *result.Check) string {
 	t := c.Miss()
 	var clause string
 	switch {
 	case t == nil || t.Verdict != result.Fail:
 		return "it " + reports.DescribeCheck(c)
 	case t.Caps(metric.Overloaded):
-		clause = "it cannot keep up"
+		clause = "the cluster cannot keep up"
 	case t.Caps(metric.RecoveryTime) && c.Failure != nil:
-		clause = "service " + reports.DescribeRecovery(c.Failure) + describeLimit(t)
+		clause = "service does not recover within " + formatValue(t, t.Limit)
 	case t.Never || t.AtLeast || t.Label == "" || !t.IsExceededBy(float64(t.Value)):
 		return "it " + reports.DescribeCheck(c)
-	case t.Resource() != "":
-		clause = v.describeOveruse(c)
+	case t.Op.IsGreater():
+		clause = fmt.Sprintf("%s is %s (minimum %s)", t.Label, formatValue(t, t.Value), formatValue(t, t.Limit))
 	default:
-		clause = t.Label + " is " + formatValue(t, t.Value) + describeLimit(t)
+		clause = fmt.Sprintf("%s is %s (limit %s)", t.Label, formatValue(t, t.Value), formatValue(t, t.Limit))
 	}
-	switch {
-	case c.Failure != nil:
-		return clause + " if " + describeLoss(c)
-	case c.Kind == result.MarginRun:
-		return clause + " at " + text.Share.Short(v.Target.Margin-1) + " above the peak"
-	case c.Kind == result.SnapshotRun:
-		return clause + " during a snapshot"
-	case c.Kind == result.ShortRun:
-		return clause + " in a short run"
+	if c.Failure != nil {
+		return clause + " if " + c.Failure.Name() + " fails"
 	}
-	return clause
+	return clause + condition(c)
 }
 
-// describeOveruse returns a clause for the resources that exceed their limits in a run, the worst first.
-func (v *review) describeOveruse(c *result.Check) string {
-	missed := c.SLO.With(result.Fail)
-	slices.SortStableFunc(missed, func(a, b result.Threshold) int { return cmp.Compare(b.Overuse(), a.Overuse()) })
-	var clauses []string
-	isNamed := map[result.NodeResource]bool{"": true}
-	for _, t := range missed {
-		if isNamed[t.Resource()] {
-			continue
-		}
-		isNamed[t.Resource()] = true
-		limit := float64(t.Limit)
-		for _, l := range v.Target.Limits { // A metric can have several.
-			if l.Caps(t.Quantity.Metric) {
-				limit = min(limit, float64(l.Low))
-			}
-		}
-		use := formatUse(float64(t.Value), limit)
-		clauses = append(clauses, fmt.Sprintf("%s is at %s (limit %s)", t.Resource(), use, text.Share.Short(limit)))
+// condition returns a phrase for a run that is not a normal one, with a leading space.
+func condition(c *result.Check) string {
+	switch c.Kind {
+	case result.MarginRun:
+		return " with a safety margin"
+	case result.SnapshotRun:
+		return " during a snapshot or AOF rewrite"
 	}
-	return text.List(clauses)
-}
-
-// outcome says whether a run passes, or why not.
-func (v *review) outcome(c *result.Check) string {
-	if c.SLO.IsMet() {
-		return "passes"
-	}
-	return v.describeMiss(c)
-}
-
-// describeLoss returns a clause such as "zone 1 fails at the peak".
-func describeLoss(c *result.Check) string {
-	if c.Kind == result.LightFailureRun {
-		return c.Failure.Name() + " fails at a light load"
-	}
-	return c.Failure.Name() + " fails at the peak"
-}
-
-// describeLimit returns a phrase such as " (limit 5 ms)".
-func describeLimit(t *result.Threshold) string {
-	if t.Op.IsGreater() {
-		return " (minimum " + formatValue(t, t.Limit) + ")"
-	}
-	return " (limit " + formatValue(t, t.Limit) + ")"
+	return ifSet(" %s", reports.RunConditions[c.Kind])
 }
 
 // formatValue formats a value in the unit of t.
@@ -97,38 +95,69 @@ func formatValue(t *result.Threshold, value result.Number) string {
 	return text.MetricUnit(t.Quantity.Metric, t.Unit).Short(float64(value))
 }
 
-// formatUse formats the share of a resource that is in use, with a decimal if it would otherwise look like its limit.
-func formatUse(share, limit float64) string {
-	if text.Percent(share) == text.Percent(limit) {
-		return text.Share.Short(share)
+// misses reports whether a run exceeds a limit on the metric.
+func misses(c *result.Check, id metric.ID) bool {
+	return slices.ContainsFunc(c.SLO.With(result.Fail), func(t result.Threshold) bool { return t.Caps(id) })
+}
+
+// cause returns a sentence that names what makes a cell miss, such as one tenant's hash tag. It returns "" if the
+// resource that runs out says it all.
+func (v *review) cause(c *result.Cell) string {
+	run, overused := c.Checks.Deciding(), v.overused(c)
+	switch {
+	case run.SLO.IsMet():
+		return ""
+	case len(overused) == 0:
+		l := result.LimitOf(run)
+		name := reports.NameBottleneck(&result.StrategyCapacity{Limit: l})
+		if l.Cause() == nil || l.Unattainable() {
+			return sentence(name)
+		}
+		return "The cause is " + text.Uncapitalize(name) + "."
+	case overused[0] == result.MemoryResource:
+		return unevenData(v.Today.Now)
 	}
-	return text.Percent(share)
+	return culprit(result.LimitOf(run))
 }
 
-// misses reports whether a run exceeds a limit on one of the metrics.
-func misses(c *result.Check, metrics ...metric.ID) bool {
-	return slices.ContainsFunc(c.SLO.With(result.Fail), func(t result.Threshold) bool { return t.Caps(metrics...) })
-}
-
-// lacksOnlyHeadroom reports whether all that a run misses are limits on resources that are not yet exhausted.
-func lacksOnlyHeadroom(c *result.Check) bool {
-	return !slices.ContainsFunc(c.SLO.With(result.Fail), func(t result.Threshold) bool {
-		return t.Resource() == "" || t.Value >= 1
-	})
-}
-
-// explain returns the leading finding of a run, without a period, or "".
-func explain(c *result.Check) string {
-	limit := result.CapacityLimit{Strategy: c.Strategy, Measured: c.Miss()}
-	if limit.Measured != nil {
-		limit.SLO = limit.Measured.Condition
-	}
-	if limit.SLO.Caps(result.MemoryResource.Metrics()...) { // The miss says it all.
+// culprit returns a sentence that names the key, slot or command that keeps the busiest node busy, or "" if there is
+// none.
+func culprit(l result.CapacityLimit) string {
+	if d := l.Cause(); d == nil || d.Rule == rule.Load || d.Area != result.MainThread {
 		return ""
 	}
-	found := &result.StrategyCapacity{Limit: limit}
-	if cause := limit.Cause(); cause != nil && cause.Area == result.Network { // The story is one of burst credits.
-		return "the bottleneck is " + text.Uncapitalize(reports.NameBottleneck(found))
+	return "The load is limited by " + text.Uncapitalize(
+		reports.NameBottleneck(&result.StrategyCapacity{Limit: l}),
+	) + "."
+}
+
+// unevenData returns a sentence about the fullest shard of a cell, or "" if it has little more than the others.
+func unevenData(c *result.Cell) string {
+	const notable = 1.15 // times the mean
+	s := c.Checks[0].Strategy
+	if s == nil {
+		return ""
 	}
-	return reports.ExplainLimit(found)
+	var fullest, sum float64
+	for _, n := range s.Nodes[:c.Design.Shards] {
+		fullest, sum = max(fullest, n.Memory), sum+n.Memory
+	}
+	if fullest <= notable*sum/float64(c.Design.Shards) {
+		return ""
+	}
+	return fmt.Sprintf("One of today's %d shards holds %s of the data.", c.Design.Shards, text.Percent(fullest/sum))
+}
+
+// explainFailure returns the sentences that say how and why a failure is not survived.
+func (v *review) explainFailure(c *result.Check) string {
+	d := new(result.LimitOf(c)).Cause()
+	switch what := sentence(describeRun(c)); {
+	case d == nil:
+		return what
+	case len(c.Strategy.Uncovered) == 0 || len(d.Settings) == 0:
+		return joinSentences(what, sentence(d.Message))
+	default:
+		return joinSentences(what, sentence(strings.TrimSuffix(d.Settings[0].Message, ".")),
+			ifSet("%s may step in later, which we cannot simulate.", v.Provider))
+	}
 }

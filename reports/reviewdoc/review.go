@@ -1,15 +1,13 @@
-// Package reviewdoc describes a capacity review as a document. Its first page is for a reader who has never seen the
-// scenario. The inputs, the other options, the evidence and the method follow.
+// Package reviewdoc describes a capacity review as a document. Its first page is for a manager who has never seen the
+// scenario. An appendix has the steps, the alternatives and the assumptions.
 package reviewdoc
 
 import (
 	"cmp"
 	"fmt"
-	"math"
 	"slices"
 	"strings"
 
-	"hotslot/internal/metric"
 	"hotslot/internal/text"
 	"hotslot/reports"
 	"hotslot/reports/doc"
@@ -17,104 +15,183 @@ import (
 	"hotslot/result"
 )
 
-// Document returns the report on r. Without details, it has only the first page and the other options, for a
-// terminal. With them, it includes the charts from [plots.ForReview].
+// Document returns the report on r. Without details, its appendix has only the steps. With them, it includes the chart
+// from [plots.ForReview].
 func Document(r *result.Review, withDetails bool) *doc.Document {
-	v := &review{Review: result.Rounded(r)}
+	v := &review{result.Rounded(r)}
 	d := &doc.Document{Title: cmp.Or(v.Scenario.Title, v.Scenario.File), Subtitle: v.subtitle()}
-	d.Add(doc.Block{Lines: reports.Caveats(&r.Scenario.Evidence)})
-	switch {
-	case len(v.Options) == 0:
-		d.Add(forTerminal(doc.Line{Label: "Answer", Text: "No option has been tested."}, v.gaps(), v.notTested()))
-	case withDetails:
-		v.charts = plots.ForReview(r)
-		d.Add(slices.Concat(v.firstPage(), v.transitionSection(), v.inputsSection(), v.optionsSection(),
-			v.otherSlotRanges(), v.loadSection(), v.failuresSection(), v.methodSection())...)
-	default:
-		d.Add(v.terminal()...)
+	d.Add(doc.Block{Lines: reports.Caveats(&r.Scenario.Evidence)}, doc.Block{Paragraph: v.gaps()})
+	if v.Today.Now == nil {
+		return d
+	}
+	answer := doc.Block{Paragraph: v.answer(), Tone: doc.Warning}
+	if v.Verdict == result.Pass {
+		answer.Tone = doc.Good
+	}
+	d.Add(doc.Block{Paragraph: v.headline()}, answer, doc.Block{Table: v.comparison()})
+	if withDetails {
+		for _, c := range plots.ForReview(r) {
+			d.Add(doc.Block{Image: c.Image(".svg")})
+		}
+	}
+	d.Add(list("Fix now", v.risks()), list("To save more", v.savings()), list("Least certain", v.doubts()))
+	d.Add(v.stepsSection()...)
+	if withDetails {
+		d.Add(slices.Concat(v.alternativesSection(), v.assumptionsSection())...)
 	}
 	return d
 }
 
-// terminal returns the short form of a review that has options.
-func (v *review) terminal() []doc.Block {
-	under := func(label string, l doc.Line) doc.Line {
-		return doc.Line{Label: label, Text: joinSentences(l.Label, l.Text)}
-	}
-	table := func(t text.Table) doc.Block {
-		for i, header := range t.Headers {
-			t.Headers[i] = strings.ToUpper(header)
-		}
-		return doc.Block{Table: t}
-	}
-	reasons := []doc.Line{
-		{Label: "With less", Text: v.whyNotLess()},
-		{Label: "Other ways", Text: joinSentences(v.otherWays()...)},
-		v.headroom(),
-		under("Failure", v.worstFailure()),
-	}
-	label := "Check first"
-	for _, item := range v.toCheck() {
-		reasons = append(reasons, under(label, item))
-		label = ""
-	}
-	opening := []doc.Line{under("Today", v.today()), under("Answer", v.answer())}
-	for _, item := range v.changeList() {
-		opening = append(opening, under("Change", item))
-	}
-	blocks := []doc.Block{
-		forTerminal(append(opening, v.gaps())...),
-		table(v.comparison()),
-		forTerminal(reasons...),
-		v.transitionLines(),
-	}
-	blocks = append(blocks, v.snippets()...)
-	return append(blocks,
-		table(v.otherOptions()),
-		forTerminal(append(v.optionNotes(), doc.Line{Label: "Repeat", Text: v.Command})...),
-	)
-}
-
 // A review turns the data of a capacity review into sentences and tables.
-type review struct {
-	*result.Review
-	charts []*plots.Chart
+type review struct{ *result.Review }
+
+func (v *review) subtitle() string {
+	parts := []string{"Capacity review for " + v.demand(), v.Scenario.File}
+	if v.Headroom > 0 {
+		parts[0] += ", with limits that leave room for " + text.Share.Short(v.Headroom) + " more"
+	}
+	if v.Strategy != "" {
+		parts = append(parts, "strategy "+v.Strategy)
+	}
+	if c := v.Today.Now; c != nil {
+		parts = append(parts, c.Design.Version)
+	}
+	return strings.Join(append(parts, strings.TrimSpace("simulated by hotslot "+v.Scenario.SimulatorVersion)), " · ")
 }
 
-// first returns the answer, or the option that comes closest to being one.
-func (v *review) first() *result.Option { return &v.Options[0] }
+// demand returns a phrase such as "12 months of 6% growth" or "a sale at 3x today's load".
+func (v *review) demand() string {
+	f := &v.Forecast
+	var parts []string
+	if f.Start != (result.Demand{Load: 1, Data: 1}) || !f.Grows() && f.SaleHours == 0 {
+		parts = append(parts, describeDemand(f.Start))
+	}
+	if f.Grows() {
+		rates := text.Share.Short(cmp.Or(f.LoadGrowth, f.DataGrowth)) + " growth"
+		switch {
+		case f.LoadGrowth == 0:
+			rates += " in data"
+		case f.DataGrowth == 0:
+			rates += " in load"
+		case f.DataGrowth != f.LoadGrowth:
+			rates += " in load and " + text.Share.Short(f.DataGrowth) + " in data"
+		}
+		parts = append(parts, text.Plural(f.Months, "month")+" of "+rates)
+	}
+	if f.SaleHours > 0 {
+		parts = append(parts, "a sale at "+describeDemand(f.Sale))
+	}
+	return strings.Join(parts, ", then ")
+}
 
-// keepsToday reports whether the first option is today's cluster.
-func (v *review) keepsToday() bool { return v.first().Is(result.UnchangedRole) }
+// describeDemand returns a phrase such as "3x today's load and 1.5x its data".
+func describeDemand(d result.Demand) string {
+	phrase := "today's load"
+	if d.Load != 1 {
+		phrase = text.Factor(d.Load) + " " + phrase
+	}
+	if d.Data != 1 {
+		phrase += " and " + text.Factor(d.Data) + " its data"
+	}
+	return phrase
+}
 
-// forTerminal returns the lines that have text, with their labels in capitals.
-func forTerminal(lines ...doc.Line) (b doc.Block) {
-	for _, l := range lines {
-		if l.Text != "" {
-			b.Add(strings.ToUpper(l.Label), l.Text)
+// gaps says why the review is not complete, if it is not.
+func (v *review) gaps() doc.Line {
+	switch {
+	case v.Partial:
+		return doc.Line{Label: "Incomplete.", Text: "The review was stopped."}
+	case v.IsOutOfOperations:
+		return doc.Line{
+			Label: "Incomplete.",
+			Text:  "Some runs were too large for the simulator or for --max-operations.",
 		}
 	}
-	return b
+	return doc.Line{}
 }
 
-// paragraphs returns a paragraph for each line that has text.
-func paragraphs(lines ...doc.Line) (all []doc.Block) {
-	for _, l := range lines {
-		if l.Text != "" {
-			all = append(all, doc.Paragraph(l.Label+".", l.Text))
-		}
+// isPriced reports whether the nodes have a price.
+func (v *review) isPriced() bool { return v.Today.Now.Design.MonthlyCost > 0 }
+
+func (v *review) money(amount float64) string { return text.Money(v.Currency, amount) }
+
+// period returns the phrase for the time over which costs are stated, and the share of all phases that this time is.
+func (v *review) period() (phrase string, share float64) {
+	switch f := &v.Forecast; {
+	case f.Grows():
+		return "over the " + text.Plural(v.Phases[len(v.Phases)-1].Month, "month"), 1
+	case f.SaleHours > 0:
+		return "in the month of the sale", 1
 	}
-	return all
+	return "per month", 1 / float64(len(v.Phases))
 }
 
-// chart returns the chart with the given name, or an empty block if there is none.
-func (v *review) chart(name string) doc.Block {
-	for _, c := range v.charts {
-		if c.Name == name {
-			return doc.Block{Image: c.Image(".svg")}
-		}
+// when returns the time of the steps that lead to a stage.
+func (v *review) when(s *result.Stage) string {
+	switch {
+	case v.Phases[s.First].IsSale:
+		return "before the sale"
+	case s.First == 0 && min(s.Cell.Load, s.Cell.Data) < 1:
+		return "once demand has fallen"
+	case s.First == 0:
+		return "now"
+	case v.Phases[s.First-1].IsSale:
+		return "after the sale"
+	}
+	return fmt.Sprint("before month ", v.Phases[s.First].Month)
+}
+
+// ListDesigns returns a phrase for the designs of a plan, such as "5 shards with 1 replica each, then 6 shards".
+func ListDesigns(all []result.Design) string {
+	phrase := size(&all[0])
+	for i := 1; i < len(all); i++ {
+		phrase += ", then " + sizeAfter(&all[i], &all[i-1])
+	}
+	return phrase
+}
+
+// size returns a phrase such as "6 shards of cache.r7g.large with 1 replica each".
+func size(d *result.Design) string { return sizeAfter(d, &result.Design{Replicas: -1, IOThreads: 1}) }
+
+// sizeAfter is like size, but names only the shards and what else differs from an earlier design.
+func sizeAfter(d, before *result.Design) string {
+	phrase := text.Plural(d.Shards, "shard")
+	if d.Machine() != before.Machine() {
+		phrase += " of " + d.Machine()
+	}
+	var with []string
+	if d.Replicas != before.Replicas && d.Shards > 1 && d.Replicas > 0 {
+		with = append(with, text.Plural(d.Replicas, "replica")+" each")
+	} else if d.Replicas != before.Replicas {
+		with = append(with, text.Plural(d.Replicas, "replica"))
+	}
+	if d.IOThreads != before.IOThreads {
+		with = append(with, text.Plural(d.IOThreads, "I/O thread"))
+	}
+	if d.Balance != before.Balance && d.Balance != "" {
+		with = append(with, "slots balanced by "+d.Balance)
+	}
+	return phrase + ifSet(" with %s", text.List(with))
+}
+
+// paragraph returns a block with a lead-in and some sentences, or an empty block if there are none.
+func paragraph(lead string, sentences ...string) doc.Block {
+	if joined := joinSentences(sentences...); joined != "" {
+		return doc.Paragraph(lead+".", joined)
 	}
 	return doc.Block{}
+}
+
+// list returns a block with a lead-in and some items. One item needs no list.
+func list(lead string, items []string) doc.Block {
+	if len(items) <= 1 {
+		return paragraph(lead, items...)
+	}
+	b := doc.Paragraph(lead+":", "")
+	for _, item := range items {
+		b.Items = append(b.Items, doc.Line{Text: item})
+	}
+	return b
 }
 
 // sentence turns a clause into a sentence. It returns "" for an empty one.
@@ -123,114 +200,6 @@ func sentence(clause string) string { return ifSet("%s.", text.Capitalize(clause
 // joinSentences joins the sentences that are not empty with spaces.
 func joinSentences(sentences ...string) string {
 	return strings.Join(strings.Fields(strings.Join(sentences, " ")), " ")
-}
-
-func (v *review) subtitle() string {
-	version := v.Model.Version
-	if !strings.HasPrefix(version, v.Release) && !strings.HasPrefix(v.Release, version) {
-		version = v.Release + ", modeled as " + version
-	}
-	return strings.Join([]string{"Capacity review for " + v.targetLoad(), v.Scenario.File, version,
-		strings.TrimSpace("simulated by hotslot " + v.Scenario.SimulatorVersion)}, " · ")
-}
-
-// targetLoad returns a phrase such as "3x today's load".
-func (v *review) targetLoad() string {
-	load := "today's load"
-	if v.Target.Load != 1 {
-		load = text.Factor(v.Target.Load) + " " + load
-	}
-	if v.Target.DataGrowth != 1 {
-		load += " and " + text.Factor(v.Target.DataGrowth) + " the data"
-	}
-	if n := v.Target.Months; n > 0 {
-		load += fmt.Sprintf(" (after %s at %s growth)", text.Plural(n, "month"), text.Share.Short(v.Target.Growth))
-	}
-	return load
-}
-
-// peakRate returns the load at the peak in ops/s. It prefers the scenario's rates to a measurement that differs
-// from them only by chance.
-func (v *review) peakRate() float64 {
-	const noise = 0.05
-	peak, stated := v.first().Checks[0], 0.0
-	for _, w := range v.Workloads {
-		stated += float64(w.Rate * v.Target.Load)
-	}
-	if math.Abs(stated-peak.Offered) < noise*stated {
-		return stated
-	}
-	return cmp.Or(peak.Offered, peak.Throughput)
-}
-
-func (v *review) money(amount float64) string { return text.Money(v.Currency, amount) }
-
-// price returns the monthly cost of an option that has a run or, if that is unknown, its number of nodes.
-func (v *review) price(o *result.Option) string {
-	if !text.Finite(o.Cost()) {
-		return text.Plural(o.Checks[0].Machines, "node")
-	}
-	return v.money(o.Cost())
-}
-
-// monthly is like price, but says that a cost is per month.
-func (v *review) monthly(o *result.Option) string {
-	if !text.Finite(o.Cost()) {
-		return v.price(o)
-	}
-	return v.price(o) + " per month"
-}
-
-// size returns a phrase such as "6 shards of cache.r7g.large with 1 replica each".
-func size(o *result.Option) string {
-	phrase := text.Plural(o.Shards, "shard")
-	if o.Machine() != "" {
-		phrase += " of " + o.Machine()
-	}
-	phrase += " with " + fromFewest(o) + text.Plural(o.Replicas, "replica")
-	if o.Shards > 1 && o.Replicas > 0 {
-		phrase += " each"
-	}
-	return phrase
-}
-
-// fromFewest returns the start of a range, such as "1 to ", if the shards of o differ in their number of replicas.
-func fromFewest(o *result.Option) string {
-	if o.FewestReplicas == o.Replicas {
-		return ""
-	}
-	return fmt.Sprint(o.FewestReplicas, " to ")
-}
-
-// Describe returns the size of an option and the names of its changes.
-func Describe(o *result.Option) string {
-	return strings.Join(append([]string{size(o)}, changeNames(o)...), ", ")
-}
-
-func changeNames(o *result.Option) (names []string) {
-	for _, c := range o.Changes {
-		names = append(names, c.Name)
-	}
-	return names
-}
-
-// latency formats the P99 of a run, which may be unknown.
-func latency(c *result.Check) string {
-	if c.Failure == nil && misses(c, metric.Overloaded) {
-		return "overloaded"
-	}
-	if !text.Finite(float64(c.P99)) {
-		return text.Unknown
-	}
-	return text.Micros.Short(float64(c.P99))
-}
-
-// ifPositive formats v, or returns "" if v is 0.
-func ifPositive(v float64, format func(float64) string) string {
-	if v <= 0 {
-		return ""
-	}
-	return format(v)
 }
 
 // ifSet formats s, or returns "" if s is empty.

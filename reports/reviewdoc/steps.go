@@ -3,7 +3,6 @@ package reviewdoc
 import (
 	"cmp"
 	"fmt"
-	"math"
 	"slices"
 	"strings"
 
@@ -13,98 +12,107 @@ import (
 	"hotslot/result"
 )
 
-// This file says how to get from today's cluster to the recommended one.
+// This file says how to carry out the plan.
 
-// A move is a step of the transition, along with the cluster that it starts from.
+// A move is a step of the plan, along with the cluster that it starts from.
 type move struct {
 	*result.TransitionStep
 	before   *result.ClusterState
 	provider string
+	when     string
+	isLast   bool // of the steps at that time
 }
 
 func (v *review) moves() (all []move) {
-	t := v.Transition
-	if t == nil {
-		return nil
-	}
-	before := &t.Start
-	for i := range t.Steps {
-		all = append(all, move{&t.Steps[i], before, t.Provider})
-		before = &t.Steps[i].After
+	for _, s := range cmp.Or(v.Plan, new(result.Plan)).Stages {
+		if s.Steps == nil {
+			continue
+		}
+		before := &s.Steps.Start
+		for i := range s.Steps.Steps {
+			m := move{&s.Steps.Steps[i], before, v.Provider, v.when(&s), i == len(s.Steps.Steps)-1}
+			if m.Kind == result.ClientStep { // It is a fix for today.
+				m.when = "now"
+			}
+			all, before = append(all, m), &m.After
+		}
 	}
 	return all
 }
 
-// transitionSection returns the steps in full, and the slot ranges that they need.
-func (v *review) transitionSection() []doc.Block {
+// stepsSection returns the dated steps, with the code and the slot ranges that they need.
+func (v *review) stepsSection() []doc.Block {
 	moves := v.moves()
 	if moves == nil {
 		return nil
 	}
-	list, ranges := doc.Block{Heading: "How to get there", Numbered: true}, doc.Block{}
-	var sample doc.Line
-	for _, m := range moves {
+	list := doc.Block{Heading: "Steps", Numbered: true}
+	var details []doc.Block
+	var said []string
+	once := func(s string) string { // Later steps of the same kind are carried out in the same way.
+		if slices.Contains(said, s) {
+			return ""
+		}
+		said = append(said, s)
+		return s
+	}
+	for i, m := range moves {
+		step := fmt.Sprint("step ", i+1)
 		list.Items = append(list.Items, doc.Line{
-			Label: sentence(m.action()),
-			Text:  joinSentences(m.instructions(), m.procedure(), m.volume(), m.outcome()),
+			Label: sentence(m.when + ", " + m.action()),
+			Text: joinSentences(once(m.instructions()), once(m.procedure()), m.zones(), m.volume(), m.warning(),
+				v.costBetween(m)),
 		})
-		if len(m.SlotRanges) > 0 {
-			ranges.Table = m.rangesTable()
-		}
-		if r := m.Resharding; r != nil && r.Sample != nil {
-			sample = doc.Line{Label: "While the slots move", Text: v.whileResharding(r)}
-		}
-	}
-	return slices.Concat([]doc.Block{list}, v.snippets(), []doc.Block{ranges}, paragraphs(sample, v.notSimulated()))
-}
-
-// snippets returns the library code and the directives of each step.
-func (v *review) snippets() (all []doc.Block) {
-	for i, m := range v.moves() {
-		all = append(all, reports.Snippets(m.provider, result.Mitigation{
-			Name: fmt.Sprint("step ", i+1), Library: m.Library, Options: m.Options, Directives: m.Directives,
+		details = append(details, reports.Snippets(m.provider, result.Mitigation{
+			Name: step, Library: m.Library, Options: m.Options, Directives: m.Directives,
 		})...)
+		if len(m.SlotRanges) > 0 {
+			details = append(details, doc.Block{Table: m.rangesTable(step)})
+		}
+		if r := m.Resharding; r != nil && r.Sample != nil {
+			details = append(
+				details,
+				paragraph("During "+step, whileResharding(r, m.when == "now" && !v.Today.Now.Checks.Passed())...),
+			)
+		}
 	}
-	return all
+	return slices.Concat([]doc.Block{list}, details, []doc.Block{paragraph("Not simulated", v.notSimulated())})
 }
 
-// transitionLines returns one line for each step, for a terminal.
-func (v *review) transitionLines() (b doc.Block) {
-	label := "STEPS"
-	for i, m := range v.moves() {
-		var notes []string
-		add := func(applies bool, note string) {
-			if applies {
-				notes = append(notes, note)
-			}
-		}
-		add(m.NeedsDowntime || m.Kind == result.NewClusterStep, "needs downtime")
-		add(m.IsRefused, "not possible on "+m.provider)
-		add(len(m.Lacking) > 0, m.Library+" has no option for "+text.List(m.Lacking))
-		if r := m.Resharding; r != nil && r.Sample != nil {
-			add(true, "an estimated "+estimatedTime(r.Sample))
-			add(r.Sample.Check.Load < 1, "at "+sampleLoad(r.Sample))
-			add(!r.Sample.Check.SLO.IsMet() && v.Today.Checks.Passed(), "misses the SLO meanwhile")
-		}
-		for _, resource := range result.NodeResources {
-			add(m.changes(resource) && (resource == result.MemoryResource || resource == m.Exceeds),
-				fmt.Sprintf("%s then at %s", resource, text.Percent(m.After.Use[resource])))
-		}
-		add(m.Exceeds != "", "over its limit")
-		b.Add(
-			label,
-			fmt.Sprintf("%d. %s%s.", i+1, text.Capitalize(m.action()), ifSet(" (%s)", strings.Join(notes, "; "))),
-		)
-		label = ""
+// costBetween says what the cluster costs between a step and the next, if that is more than before it.
+func (v *review) costBetween(m move) string {
+	if m.isLast || m.After.MonthlyCost <= m.before.MonthlyCost {
+		return ""
 	}
-	return b
+	return "Until the next step, the nodes cost " + v.money(24*m.After.MonthlyCost/result.HoursPerMonth) + " per day."
+}
+
+// zones says where the primaries must be after a change of their number, so that no zone holds half of them.
+func (m move) zones() string {
+	if m.After.Shards == m.before.Shards || m.After.Zones == 1 {
+		return ""
+	}
+	counts := make([]int, m.After.Zones)
+	for _, zone := range m.After.PrimaryZones {
+		counts[zone]++
+	}
+	if slices.Min(counts) == slices.Max(counts) {
+		return "Leave " + text.Plural(counts[0], "primary") + " in each zone."
+	}
+	var words []string
+	for _, n := range counts {
+		words = append(words, fmt.Sprint(n))
+	}
+	return "Leave the zones with " + text.List(words) + " primaries."
 }
 
 // action returns what to do, as an imperative phrase.
 func (m move) action() string {
 	var actions []string
 	for _, c := range m.Changes {
-		actions = append(actions, c.Action)
+		if c.Action != "" {
+			actions = append(actions, c.Action)
+		}
 	}
 	named, from, to := strings.Join(actions, ", and "), m.before, &m.After
 	switch m.Kind {
@@ -132,11 +140,19 @@ func (m move) action() string {
 			return cmp.Or(named, "rebalance the hash slots")
 		}
 		return fmt.Sprintf("go from %d to %s", from.Shards, text.Plural(to.Shards, "shard")) + ifSet(", and %s", named)
+	case result.ClientStep:
+		if m.Library != "" {
+			return "change the options of " + m.Library
+		}
+	case result.ServerStep:
+		if named == "" && m.Directives != nil && to.IOThreads == from.IOThreads {
+			return "configure the servers"
+		}
+		if to.IOThreads != from.IOThreads {
+			return "use " + text.Plural(to.IOThreads, "I/O thread")
+		}
 	case result.NewClusterStep:
-		cluster := size(&result.Option{
-			Shards: to.Shards, Replicas: to.Replicas, FewestReplicas: to.Replicas,
-			NodeType: to.NodeType, Cores: to.Cores, PodMemory: to.PodMemory,
-		})
+		cluster := size(&to.Design)
 		if to.Zones != from.Zones {
 			cluster += ", in " + text.Plural(to.Zones, "zone")
 		}
@@ -162,11 +178,6 @@ func (m move) instructions() string {
 	if m.Kind == result.ReadsStep && len(m.Options) > 0 {
 		all = append(all, "That applies to a whole client, so any other workloads need a separate one.")
 	}
-	if m.Kind == result.ApplicationStep {
-		for _, c := range m.Changes {
-			all = append(all, sentence(c.TradeOff))
-		}
-	}
 	switch kind := m.After.Kind; {
 	case kind == m.before.Kind:
 	case kind == "cluster":
@@ -179,6 +190,8 @@ func (m move) instructions() string {
 	}
 	if m.provider == "" {
 		all = append(all, m.byHand())
+	} else if m.Kind == result.MachineStep && m.when == "now" {
+		all = append(all, "Check that your region offers that type, and that no reservation ties you to the old one.")
 	}
 	return joinSentences(all...)
 }
@@ -189,7 +202,8 @@ func (m move) byHand() string {
 	canFailOver := m.before.Replicas > 0 && m.before.Kind != "standalone"
 	switch {
 	case m.Kind == result.NewClusterStep:
-		return "Stop the writes, copy the data, and point the clients at the new cluster."
+		return "Stop the writes, copy the data with a tool such as redis-cli --cluster import, and point the " +
+			"clients at the new cluster. Writes are down for as long as the copy takes."
 	case m.Kind == result.ReplicasStep && m.After.Kind == "sentinel" && m.After.Replicas < m.before.Replicas:
 		return "Keep a Sentinel in each of three zones, and run SENTINEL RESET on them afterward."
 	case m.Kind == result.MachineStep && canFailOver:
@@ -272,12 +286,12 @@ func (m move) volume() string {
 	return moved + ", in an estimated " + estimatedTime(r.Sample) + "."
 }
 
-// sampleLoad returns the load of a sample, such as "50% of today's load".
+// sampleLoad returns the load of a sample, such as "50% of the peak load".
 func sampleLoad(s *result.ReshardingSample) string {
 	if s.Check.Load < 1 {
-		return text.Share.Short(s.Check.Load) + " of today's load"
+		return text.Share.Short(s.Check.Load) + " of the peak load"
 	}
-	return "today's load"
+	return "the peak load"
 }
 
 // estimatedTime returns the time of a resharding, as a range if that is wide.
@@ -292,35 +306,18 @@ func estimatedTime(s *result.ReshardingSample) string {
 	return strings.TrimSuffix(from, " "+unit) + " to " + to
 }
 
-// changes reports whether the step changes the use of a resource by enough to mention it.
-func (m move) changes(r result.NodeResource) bool {
-	least := 0.1 // A short run is not precise.
-	if r == result.MemoryResource {
-		least = 0.01
-	}
-	return r == m.Exceeds || m.After.Use[r] > 0 && math.Abs(m.After.Use[r]-m.before.Use[r]) >= least
-}
-
-// outcome says how the step changes the use of the busiest node at today's load.
-func (m move) outcome() string {
-	var all []string
-	for _, r := range []result.NodeResource{result.MemoryResource, result.CPUResource, result.BandwidthResource} {
-		if m.changes(r) {
-			all = append(all, fmt.Sprintf("%s goes from %s to %s", r, text.Percent(m.before.Use[r]),
-				text.Percent(m.After.Use[r])))
-		}
-	}
-	outcome := ifSet("On the busiest node, %s.", text.List(all))
-	if m.Exceeds != "" {
-		outcome += fmt.Sprintf(" We found no order that keeps %s within its limit, so add temporary shards or use "+
-			"larger nodes until the last step.", m.Exceeds)
-	}
-	return outcome
+// warning says which resource is over its limit after the step, if any.
+func (m move) warning() string {
+	return ifSet(
+		"We found no order that keeps %s within its limit, so add temporary shards or use larger nodes until the "+
+			"last step.",
+		string(m.Exceeds),
+	)
 }
 
 // rangesTable returns the slots of each primary after the step.
-func (m move) rangesTable() text.Table {
-	t := text.Table{Headers: []string{"Primary", "Slots"}}
+func (m move) rangesTable(step string) text.Table {
+	t := text.Table{Headers: []string{"Primary", "Slots after " + step}}
 	for i, ranges := range m.SlotRanges {
 		name := fmt.Sprint(i)
 		if m.Kind == result.ReshardingStep && i >= m.before.Shards {
@@ -342,21 +339,21 @@ func abridged(ranges string) string {
 }
 
 // whileResharding says what clients notice in the sample of a resharding.
-func (v *review) whileResharding(r *result.Resharding) string {
+// The cluster before it may miss its limits anyway.
+func whileResharding(r *result.Resharding, missesAnyway bool) []string {
 	s, c := r.Sample, r.Sample.Check
 	verdict := "The SLO holds at " + sampleLoad(s) + "."
-	today := v.Today.Checks
-	if !c.SLO.IsMet() && c.Load == 1 && len(today) > 0 && !today.Passed() {
-		verdict = "Today's cluster misses the SLO with or without the resharding."
+	if !c.SLO.IsMet() && missesAnyway && c.Load == 1 {
+		verdict = "Today's cluster is past its limits with or without the resharding."
 	} else if !c.SLO.IsMet() {
-		verdict = "At " + sampleLoad(s) + ", " + v.describeMiss(c) + ", so reshard when traffic is low."
+		verdict = "At " + sampleLoad(s) + ", " + describeRun(c) + ", so reshard when traffic is low."
 	}
 	if c.Load < 1 {
-		verdict = "Today's load saturates the cluster, and leaves no time to move slots. " + verdict
+		verdict = "The peak load saturates the cluster, and leaves no time to move slots. " + verdict
 	}
 	var seen []string
-	if text.Finite(float64(c.P99)) && len(today) > 0 {
-		seen = append(seen, fmt.Sprintf("P99 is %s (today %s)", latency(c), latency(today[0])))
+	if text.Finite(float64(c.P99)) && c.SLO.IsMet() {
+		seen = append(seen, "P99 is "+text.Micros.Short(float64(c.P99)))
 	}
 	if c.ErrorRate > 0 {
 		seen = append(seen, text.Share.Short(c.ErrorRate)+" of the requests fail")
@@ -374,9 +371,7 @@ func (v *review) whileResharding(r *result.Resharding) string {
 	if s.Pause >= noticeable {
 		stalls = append(stalls, "pauses writes for "+text.Micros.Short(s.Pause))
 	}
-	basis := fmt.Sprintf("This comes from the run %s, which moves %s off the busiest primary.", c.Run.Name,
-		text.Plural(max(1, s.Slots), "slot"))
-	all := []string{verdict, sentence(text.List(seen)), ifSet("The source %s.", text.List(stalls)), basis}
+	all := []string{verdict, sentence(text.List(seen)), ifSet("The source %s.", text.List(stalls))}
 	if r.Largest != nil {
 		all = append(all, fmt.Sprintf("Slot %d alone holds %s, and its clients may notice more.", r.Largest.Slot,
 			text.Bytes.Short(r.Largest.Bytes)))
@@ -384,11 +379,11 @@ func (v *review) whileResharding(r *result.Resharding) string {
 	if r.ExtraKeyBytes > 0 {
 		all = append(all, "We assumed values of "+text.Bytes.Short(float64(r.ExtraKeyBytes))+" in the other data.")
 	}
-	return joinSentences(all...)
+	return all
 }
 
 // notSimulated names the steps whose duration and effect on clients are unknown.
-func (v *review) notSimulated() doc.Line {
+func (v *review) notSimulated() string {
 	var numbers []string
 	for i, m := range v.moves() {
 		copiesData := slices.Contains([]result.StepKind{
@@ -400,37 +395,12 @@ func (v *review) notSimulated() doc.Line {
 			numbers = append(numbers, fmt.Sprint(i+1))
 		}
 	}
+	if numbers == nil {
+		return ""
+	}
 	which := "step " + text.List(numbers)
 	if len(numbers) > 1 {
 		which = "steps " + text.List(numbers)
 	}
-	line := doc.Line{Label: "Not simulated"}
-	switch provider := v.Transition.Provider; {
-	case numbers == nil:
-	case provider != "":
-		line.Text = fmt.Sprintf("We have no model of how %s carries out %s, and so no estimate of the time or of "+
-			"what clients notice. Rehearse on a copy, and choose a quiet hour.", provider, which)
-	default:
-		line.Text = "We did not estimate the time for " + which + ", or what clients notice meanwhile."
-	}
-	return line
-}
-
-// otherSlotRanges returns the slot ranges of the options that place their slots, unless the steps have shown them.
-func (v *review) otherSlotRanges() (all []doc.Block) {
-	isShown := slices.ContainsFunc(v.moves(), func(m move) bool { return len(m.SlotRanges) > 0 })
-	for i := range v.Options {
-		o := &v.Options[i]
-		isOffered := o.Verdict != result.Fail && !slices.Equal(o.SlotRanges, v.Today.SlotRanges)
-		if len(o.SlotRanges) == 0 || !isOffered || i == 0 && isShown {
-			continue
-		}
-		var lists []string
-		for _, ranges := range o.SlotRanges {
-			lists = append(lists, abridged(ranges))
-		}
-		name := strings.ToLower(reports.OptionName(v.Review, o))
-		all = append(all, doc.Paragraph("Slots of each shard, "+name+":", strings.Join(lists, "; ")+"."))
-	}
-	return all
+	return "We have no estimate of the time for " + which + ", or of what clients notice. Choose a quiet hour."
 }

@@ -100,6 +100,15 @@ func (p *Persistence) Durability() int {
 // Forks reports whether the node regularly forks a child, for a snapshot or an AOF rewrite.
 func (p *Persistence) Forks() bool { return p.Save != "" || p.AppendOnly && p.RewritePercentage > 0 }
 
+// SaveInterval returns the least time between two snapshots that the save rule allows, or 0 if there is no valid rule.
+func (p *Persistence) SaveInterval() time.Duration {
+	points, _ := ParseSave(p.Save)
+	if len(points) == 0 {
+		return 0
+	}
+	return shortestInterval(points)
+}
+
 // CostModel returns the CPU costs of a node with these settings, including TLS. It returns
 // an error if c.Costs names an unknown profile or command.
 func (c *Config) CostModel() (cost.Model, error) {

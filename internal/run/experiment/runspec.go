@@ -447,8 +447,7 @@ func (p *runSpec) assemble(seed uint64, dumps []cluster.Dump, cuts []sim.Time) (
 		Dumps:  dumps,
 		Gossip: s.Cluster.Gossip, Version: s.Cluster.Version, Control: s.Cluster.Config,
 		Sentinel: s.Cluster.SentinelConfig,
-		Placement: fault.Placement{Machines: s.Cluster.Machines, Zones: s.Cluster.Zones, Cores: s.Cluster.Cores,
-			Overrides: s.Cluster.Placement},
+		Placement: s.Cluster.NodePlacement(),
 		Keys: p.keys, Scripts: p.scripts(), LoadRisesAt: new(s.LoadRisesAt()), PoolSizes: p.poolSizes,
 		KeySets: p.keySets, KeyRates: p.keyRates(s.InitialRate), SustainedRates: p.keyRates(s.SustainedRate),
 	}

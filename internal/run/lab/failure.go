@@ -17,9 +17,12 @@ import (
 // beforeFailure is the time that a run measures before its failure.
 const beforeFailure = time.Second
 
-// Zones returns the selectors of the zones of c that have nodes, or nil unless there are several.
+// Zones returns the selectors of the zones of c that have nodes, or nil unless c has several zones.
 func Zones(c *scenario.Cluster) (all []string) {
-	for zone := 0; c.Zones > 1 && zone < min(c.Zones, c.Primaries+c.Replicas.Max()); zone++ {
+	if c.Zones <= 1 {
+		return nil
+	}
+	for _, zone := range slices.Compact(slices.Sorted(slices.Values(c.NodeZones()))) {
 		all = append(all, fmt.Sprint("zone ", zone))
 	}
 	return all

@@ -4,7 +4,6 @@
 // A [Trial] is a variant of a scenario, a kind of run and its seeds. The kinds are a plain run, which readers can
 // repeat ([Trial.Normal]), a short run that only shows where to look ([Lab.Shortened]), and a run through a failure
 // ([Trial.Losing]). A [Lab] simulates batches of trials on all cores, within one budget, and never the same one twice.
-// A search that has to see one result before it asks for the next can still use all cores, with [Lab.Ahead].
 // [Lab.CompareRecoveries] is the one test of whether a change makes the recovery from failures worse.
 //
 // Which trials run, and what they return, depends neither on the number of cores nor on timing.
@@ -67,7 +66,7 @@ type Options struct {
 	MaxJobs func(*scenario.Scenario) (int, error)
 }
 
-// A Lab simulates trials. It must be used by one goroutine at a time; see [Lab.Split] and [Lab.Ahead].
+// A Lab simulates trials. It must be used by one goroutine at a time; see [Lab.Split].
 type Lab struct {
 	Budget  float64 // operations that are left
 	Runs    int     // runs started so far, counting each seed
@@ -84,7 +83,6 @@ type shared struct {
 	results   memo[trialKey, *result.Result]
 	slotLoads memo[trialKey, []int64]
 	turns     experiment.Turns // the cores
-	scouts    chan struct{}    // has an element for each function that is running ahead
 }
 
 // New returns a lab that has not run anything.
@@ -103,7 +101,7 @@ func New(o Options) *Lab {
 		options: o,
 		paid:    map[trialKey]bool{},
 		pilots:  map[string]Trial{},
-		shared:  &shared{turns: experiment.NewTurns(o.Jobs), scouts: make(chan struct{}, o.Jobs)},
+		shared:  &shared{turns: experiment.NewTurns(o.Jobs)},
 	}
 }
 
@@ -114,33 +112,6 @@ func (l *Lab) fork(budget float64) *Lab {
 	}
 	return &Lab{
 		Budget: budget, options: l.options, paid: maps.Clone(l.paid), pilots: maps.Clone(l.pilots), shared: l.shared,
-	}
-}
-
-// Ahead calls search in the background with a copy of l, unless l has only one core. If l is later asked for a trial
-// that search has begun, it takes that result. Ahead therefore changes nothing but the time that l takes: l pays for
-// its trials as usual, and not for those that it never asks for.
-//
-// The caller must call stop, which cancels search and waits for it.
-func (l *Lab) Ahead(ctx context.Context, search func(ctx context.Context, scout *Lab)) (stop func()) {
-	if l.options.Jobs == 1 {
-		return func() {}
-	}
-	scout := l.fork(l.Budget)
-	scout.options.Progress = nil
-	ctx, cancel := context.WithCancel(ctx)
-	var wg sync.WaitGroup
-	wg.Go(func() {
-		select {
-		case l.scouts <- struct{}{}:
-			search(ctx, scout)
-			<-l.scouts
-		case <-ctx.Done():
-		}
-	})
-	return func() {
-		cancel()
-		wg.Wait()
 	}
 }
 

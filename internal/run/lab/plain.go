@@ -40,6 +40,42 @@ func (t Trial) DuringSnapshots() Trial {
 	return t.WithoutLimits(hasWindow).WithoutLimits(isAtPeak).AtPeak().With(patch.Set("node.save", "1 1"))
 }
 
+// longRun is the most operations of a run that is added in order to reach something rare. It takes up to half a minute.
+const longRun = 10e6
+
+// ThroughSchedule returns t as a plain run through all of its steps, ramps and jobs. It reports false if the load has
+// no schedule, or if the run would be too large.
+func (t Trial) ThroughSchedule() (Trial, bool) {
+	if t.HasEvents() || !t.anyWorkload((*scenario.Workload).HasSchedule) {
+		return t, false
+	}
+	t = t.Lasting(max(t.forecast.Duration, t.forecast.FullDuration())).Normal().as(result.ScheduleRun)
+	return t, t.forecast.Work() <= longRun
+}
+
+// WithoutRareJobs returns t without the jobs that start less than once a minute. Their keys stay.
+func (t Trial) WithoutRareJobs() Trial {
+	t.forecast.Workloads = slices.Clone(t.forecast.Workloads)
+	for i := range t.forecast.Workloads {
+		if w := &t.forecast.Workloads[i]; w.Every.Mean() > time.Minute {
+			w.From = nil
+			t = t.With(patch.Set(patch.Workload(w.Name).Join("from"), w.Every.Mean())).Excerpt()
+		}
+	}
+	return t
+}
+
+// ThroughForks returns t as a run that is long enough for every node to reach its save rule. It reports false if there
+// is no such rule, if t is that long already, or if the run would be too large.
+func (t Trial) ThroughForks() (Trial, bool) {
+	interval := t.forecast.Node.SaveInterval()
+	if interval <= t.forecast.Duration || t.isTimed() {
+		return t, false
+	}
+	t = t.Lasting(interval).as(result.ForkRun)
+	return t, t.forecast.Work()*float64(t.Seeds) <= longRun
+}
+
 // WithMargin returns the run that confirms t.
 func (t Trial) WithMargin() Trial {
 	t = t.as(result.MarginRun)
@@ -113,10 +149,14 @@ func (t *Trial) moreRareCommands() (p patch.Patch) {
 // decimals rounds x to n decimal places, so that the file with the run stays readable.
 func decimals(x float64, n int) float64 { return math.Round(x*math.Pow10(n)) / math.Pow10(n) }
 
-// WithLongerWarmup returns t with the warm-up that its outcome c asks for, if the start of the run has decided the
-// verdict. It reports false if not, if a warm-up would not help, or if it is not for the lab to choose: the scenario
-// states it, or has something at a fixed time that it would move out of the measurement.
-func (t Trial) WithLongerWarmup(c *result.Check) (Trial, bool) {
+// Lengthened returns t with the duration or the warm-up that its outcome c asks for, if a job has not finished or the
+// start of the run has decided the verdict. It reports false if neither is so, if a warm-up would not help, or if that
+// is not for the lab to choose: the scenario states it, or has something at a fixed time that it would move out of the
+// measurement.
+func (t Trial) Lengthened(c *result.Check) (Trial, bool) {
+	if c.SLO.NeededS > 0 && !t.isTimed() {
+		return t.Lasting(fromSeconds(c.SLO.NeededS)), true
+	}
 	if !c.SLO.DependsOnStart() || t.states("warmup") || t.isTimed() || t.varies() {
 		return t, false
 	}

@@ -44,6 +44,12 @@ func (l *Lab) Shortened(t Trial) (Trial, error) {
 	return t, nil
 }
 
+// WithFewerKeys returns t with the sample of the keys that a short run has. Readers cannot repeat such a run.
+func (t Trial) WithFewerKeys() Trial {
+	t.variant.KeysAbove = t.sampleSize()
+	return t
+}
+
 // Thinned returns t as a short run with about the given number of operations per seed, by lowering its load. Unlike
 // [Lab.Shortened], it keeps the events and the duration, so it shows the problems that do not depend on the load.
 // Every client process still gets enough requests to notice a failure.
@@ -105,8 +111,7 @@ func (t *Trial) sampleSize() int {
 
 // sampled returns the settings of t with the keys that a short run has.
 func (t Trial) sampled() (*scenario.Settings, error) {
-	t.variant.KeysAbove = t.sampleSize()
-	s, err := t.load()
+	s, err := new(t.WithFewerKeys()).load()
 	if err != nil {
 		return nil, err
 	}

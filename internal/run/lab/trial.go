@@ -300,7 +300,7 @@ func (t *Trial) Check(s *result.Strategy) *result.Check {
 
 // expectation returns what follows for the SLO of the scenario from the verdict on the limits of t.
 func (t *Trial) expectation(judged *result.SLO) result.Expectation {
-	if t.lost != "" || t.hasOtherSeeds() { // Its limits cover other times or seeds.
+	if t.isExcerpt() || t.hasOtherSeeds() { // Its limits cover other times or seeds.
 		return result.ExpectAny
 	}
 	expect := result.ExpectPass

@@ -6,6 +6,7 @@ import (
 	"strconv"
 
 	"hotslot/internal/text"
+	"hotslot/result"
 	"hotslot/sim/cost"
 )
 
@@ -106,7 +107,7 @@ func (p Price) TransferFigure(freeReplication bool) Figure {
 }
 
 // HoursPerMonth is the average month length that cloud providers use for billing.
-const HoursPerMonth = 730
+const HoursPerMonth = result.HoursPerMonth
 
 // Format returns p as a scenario would write it, such as "$0.1752/h", or "unknown".
 func (p Price) Format(per string) string {

@@ -82,11 +82,6 @@ var permissions = sync.OnceValue(func() (f permissionsFile) {
 // ServiceOf returns the rules of a provider, such as "ElastiCache". They are shared and must not be modified.
 func ServiceOf(provider string) Service { return permissions().Services[provider] }
 
-// SourceOfDefault returns the source of the service's default for a setting, or false if it has none of its own.
-func (s Service) SourceOfDefault(setting string) (Source, bool) {
-	return data().Sources[s.DefaultsSource], s.Defaults[setting] != nil
-}
-
 // Entries returns the settings of r, with each group replaced by its members.
 func (r Rule) Entries() (all []string) {
 	for _, entry := range r.Settings {

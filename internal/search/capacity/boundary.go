@@ -107,7 +107,7 @@ func conclude(target result.Target, estimate, b Boundary, err error) *result.Str
 			c.Factor[1] = result.Number(normal.Load)
 			c.Rate[1] = result.Number(cmp.Or(normal.Offered, normal.Throughput))
 		}
-		c.Limit = limitOf(p.Deciding())
+		c.Limit = result.LimitOf(p.Deciding())
 		c.Limit.Value = p.Value
 		c.LimitRuns = p.named("above max")
 		c.Memory = normal.Memory
@@ -155,24 +155,6 @@ func (p *Probe) named(role string) []result.PlainRun {
 	return p.Named(role).Runs()
 }
 
-// limitOf describes why a run did not pass.
-func limitOf(c *result.Check) result.CapacityLimit {
-	busiest := slices.MaxFunc(
-		c.Strategy.Nodes,
-		func(a, b result.Node) int { return cmp.Compare(a.Utilization, b.Utilization) },
-	)
-	l := result.CapacityLimit{Kind: c.Kind, Slot: -1, Strategy: c.Strategy, Measured: c.Miss()}
-	cause := l.Cause()
-	l.Node, l.Key = cmp.Or(cause.Name(result.NodeRef), busiest.ID), cause.Name(result.KeyRef)
-	if l.Measured != nil {
-		l.SLO = l.Measured.Condition
-	}
-	if hot := cause.Refs(result.SlotRef); len(hot) == 1 {
-		l.Slot = hot[0].ID
-	}
-	return l
-}
-
 // addToCurve adds a plain run of the cluster in normal operation to the latency curve of c, unless that already has
 // the given value of the varied setting.
 func (s *Searcher) addToCurve(ctx context.Context, c *result.StrategyCapacity, q Query, value int) error {
@@ -185,11 +167,6 @@ func (s *Searcher) addToCurve(ctx context.Context, c *result.StrategyCapacity, q
 		addPoint(c, &Probe{Value: value, Checks: result.Checks{check}})
 	}
 	return err
-}
-
-// AddToCurve adds a plain run in normal operation to the latency curve of c, unless that already has its load.
-func AddToCurve(c *result.StrategyCapacity, run *result.Check) {
-	addPoint(c, &Probe{Checks: result.Checks{run}})
 }
 
 // addPoint adds p to the latency curve of c, unless that already has its load and value.

@@ -12,13 +12,17 @@ import (
 )
 
 // LoseAtLightLoad simulates the loss of each of the given sets of nodes at a light load, which shows cheaply how
-// the failover and the clients behave. It returns the worst outcome first.
+// the failover and the clients behave. It returns the worst outcome first. If q is Estimated, the runs have only a
+// sample of the keys.
 func (s *Searcher) LoseAtLightLoad(ctx context.Context, q Query, each ...string) (result.Checks, error) {
 	var trials []lab.Trial
 	for _, nodes := range each {
 		t, err := s.failure(q, nodes)
 		if err != nil {
 			return nil, err
+		}
+		if q.Fidelity == Estimated {
+			t = t.WithFewerKeys()
 		}
 		trials = append(trials, t.AtLightLoad())
 	}
@@ -69,16 +73,6 @@ func (s *Searcher) Lose(ctx context.Context, q Query, nodes string) (*result.Che
 		}
 	}
 	return c, err
-}
-
-// OperationsToLose returns the size of the run at the full load with which [Searcher.Lose] starts, or 0 if it needs
-// none. It simulates the failure at a light load.
-func (s *Searcher) OperationsToLose(ctx context.Context, q Query, nodes string) (float64, error) {
-	_, trials, err := s.planFailure(ctx, q, nodes)
-	if trials == nil {
-		return 0, err
-	}
-	return trials[0].Operations(), nil
 }
 
 // planFailure simulates a failure at a light load. If the cluster recovers, it also returns the runs to try at the full

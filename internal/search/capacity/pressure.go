@@ -37,15 +37,15 @@ func PressureOf(c *result.Check) Pressure {
 		}
 	}
 	if c.Strategy.Overloaded && c.Failure == nil {
-		p.CPU *= overloadRatio(c.Strategy)
-		p.Network *= overloadRatio(c.Strategy)
+		p.CPU *= OverloadRatio(c.Strategy)
+		p.Network *= OverloadRatio(c.Strategy)
 	}
 	return p
 }
 
-// overloadRatio returns the offered load of the saturated nodes as a multiple of their throughput, or 1 if
+// OverloadRatio returns the offered load of the saturated nodes as a multiple of their throughput, or 1 if
 // there are none. The other nodes keep up, so the whole shortfall belongs to these.
-func overloadRatio(s *result.Strategy) float64 {
+func OverloadRatio(s *result.Strategy) float64 {
 	var all, limited float64
 	for _, n := range s.Nodes {
 		all += n.Commands
@@ -118,28 +118,14 @@ func (s *Searcher) Spread(q Query) (Spread, error) {
 	known := map[int]float64{}
 	return func(n int) float64 {
 		if known[n] == 0 {
-			known[n] = largestShare(loads, owners(n))
+			known[n] = LargestShare(loads, owners(n))
 		}
 		return known[n]
 	}, nil
 }
 
-// LargestDataShare returns the share of all data, from 0 to 1, on the fullest primary of q. The cluster must have
-// hash slots that are not balanced by load or memory.
-func (s *Searcher) LargestDataShare(q Query) (float64, error) {
-	t, err := s.trial(q)
-	if err != nil {
-		return 0, err
-	}
-	sizes, err := s.Lab.SlotSizes(t)
-	if err != nil {
-		return 0, err
-	}
-	return largestShare(sizes, new(t.Settings().Cluster.Topology()).Table()), nil
-}
-
-// largestShare returns the largest share that any primary has of an amount that is given for each slot.
-func largestShare(amounts []int64, owners *slots.Table) float64 {
+// LargestShare returns the largest share that any primary has of an amount that is given for each slot.
+func LargestShare(amounts []int64, owners *slots.Table) float64 {
 	var total int64
 	shards := make([]int64, slices.Max(owners[:])+1)
 	for slot, owner := range owners {

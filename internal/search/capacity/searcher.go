@@ -45,7 +45,9 @@ type Query struct {
 	Patch    patch.Patch // changes to that strategy
 	Load     float64     // multiple of the scenario's load; 0 means 1
 	MaxLoad  float64     // if not 0, [Searcher.MaxThroughput] stops once it has confirmed this load
-	AtPeak   bool        // hold steps and ramps at their highest rate, because an average would hide the peak
+	// AtPeak holds steps and ramps at their highest rate, because an average would hide the peak. Another run goes
+	// through them as they are written, with the jobs at their own times.
+	AtPeak   bool
 	Headroom Headroom
 	Kill     string // if not empty, nodes from whose loss the cluster must recover; see [Searcher.Lose]
 	Fidelity Fidelity
@@ -56,6 +58,18 @@ type Query struct {
 
 // trial loads the strategy that q describes, at its load.
 func (s *Searcher) trial(q Query) (lab.Trial, error) {
+	t, err := s.asWritten(q)
+	if err != nil || !q.AtPeak || t.HasEvents() { // Events are timed against the steps and ramps.
+		return t, err
+	}
+	if _, hasOwnRun := t.ThroughSchedule(); hasOwnRun { // A nightly job does not come on top of the evening peak.
+		t = t.WithoutRareJobs()
+	}
+	return t.AtPeak(), nil
+}
+
+// asWritten is like trial, but ignores q.AtPeak.
+func (s *Searcher) asWritten(q Query) (lab.Trial, error) {
 	t, err := lab.NewTrial(s.scenario, scenario.Variant{Base: q.Strategy, Patch: q.Patch})
 	if err != nil {
 		return t, err
@@ -64,12 +78,8 @@ func (s *Searcher) trial(q Query) (lab.Trial, error) {
 	if q.isProbe {
 		t = t.WithFirstSeed()
 	}
-	if t.HasEvents() { // They are timed against the steps and ramps, so those have to stay.
-		return t.Scaled(cmp.Or(q.Load, 1)), nil
-	}
-	t = t.WithoutLimits(lab.RefersToEvent)
-	if q.AtPeak {
-		t = t.AtPeak()
+	if !t.HasEvents() {
+		t = t.WithoutLimits(lab.RefersToEvent)
 	}
 	return t.Scaled(cmp.Or(q.Load, 1)), nil
 }
@@ -87,11 +97,11 @@ type Fidelity int
 
 const (
 	// Confirmed is like Plain, but the SLO must also hold with [lab.Margin] times the load and with more rare
-	// commands, in seeds that no search uses.
+	// commands, in seeds that no search uses, and in a run that reaches the nodes' save rule.
 	Confirmed Fidelity = iota
 	// Plain uses ordinary runs with the scenario's seeds.
 	Plain
-	// Normal is like Plain, but leaves out snapshots and failures.
+	// Normal is like Plain, but has only its first run.
 	Normal
 	// Estimated uses one short run. It leaves out rare commands, bursts, snapshots and failures, and is
 	// therefore optimistic.
@@ -117,11 +127,22 @@ func (s *Searcher) Check(ctx context.Context, q Query) (result.Checks, error) {
 	if q.Fidelity == Normal {
 		return s.runSettled(ctx, trials[0])
 	}
+	written, err := s.asWritten(q)
+	if err != nil {
+		return nil, err
+	}
+	complete := normal // has all of the load
+	if schedule, ok := written.ThroughSchedule(); ok && q.AtPeak {
+		complete, trials = schedule, append(trials, withHeadroom(schedule, q.Headroom))
+	}
 	if t.Settings().Node.Forks() && !t.HasEvents() { // A run is too short to reach a save rule by itself.
 		trials = append(trials, normal.DuringSnapshots())
 	}
 	if q.Fidelity == Confirmed {
-		trials = append(trials, normal.WithMargin())
+		trials = append(trials, complete.WithMargin())
+		if forks, ok := normal.ThroughForks(); ok {
+			trials = append(trials, forks)
+		}
 	}
 	var all result.Checks
 	for _, next := range trials {
@@ -147,12 +168,12 @@ func (s *Searcher) Check(ctx context.Context, q Query) (result.Checks, error) {
 	return all, err
 }
 
-// runSettled simulates t. If its verdict depends on its start, it repeats t with longer warm-ups.
+// runSettled simulates t. If that is too short for a verdict, it repeats t for longer; see [lab.Trial.Lengthened].
 func (s *Searcher) runSettled(ctx context.Context, t lab.Trial) (result.Checks, error) {
 	const repeats = 2 // A run can only show a start that ends within it, so the first estimate may be too short.
 	checks, err := s.runAll(ctx, t)
 	for i := 0; i < repeats && err == nil; i++ {
-		longer, helps := t.WithLongerWarmup(checks[0])
+		longer, helps := t.Lengthened(checks[0])
 		if !helps || longer.Operations() > s.Lab.Budget {
 			break
 		}

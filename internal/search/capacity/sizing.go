@@ -16,8 +16,6 @@ type Range struct {
 	Path   patch.Path // such as [Primaries]
 	Values []int      // positive and increasing; not empty
 	Start  int        // the search starts at the first value that is at least this
-	// Along, if not nil, returns the changes to other settings that follow from a value.
-	Along func(value int) patch.Patch
 }
 
 // Primaries is the path of the setting for the number of shards.
@@ -34,9 +32,6 @@ func Between(from, to int) (values []int) {
 // at returns q with the given value of the setting. It replaces earlier values, so that equal runs are recognized.
 func (r Range) at(q Query, value int) Query {
 	q.Patch = q.Patch.Set(r.Path, value)
-	if r.Along != nil {
-		q.Patch = q.Patch.Merge(r.Along(value))
-	}
 	return q
 }
 
@@ -144,7 +139,7 @@ func (b *Boundary) isStuck() bool {
 		return false
 	}
 	last := b.last().Deciding()
-	if new(limitOf(last)).Unattainable() {
+	if new(result.LimitOf(last)).Unattainable() {
 		return true
 	}
 	if len(b.Probes) < attempts {

@@ -2,269 +2,323 @@ package review
 
 import (
 	"cmp"
+	"fmt"
 	"math"
 	"slices"
 
 	"hotslot/internal/patch"
+	"hotslot/internal/run/lab"
 	"hotslot/internal/scenario"
 	"hotslot/internal/scenario/catalog"
 	"hotslot/internal/search/capacity"
+	"hotslot/internal/search/transition"
+	"hotslot/internal/text"
 	"hotslot/result"
 	"hotslot/sim/slots"
 )
 
-// A design describes a cluster. Its strategy and its changes are its approach, which is tried on each machine.
-type design struct {
+// A change is a named part of a patch.
+type change = transition.Change
+
+func newChange(name, action string, set patch.Patch) change {
+	return change{Change: result.Change{Name: name, Action: action}, Set: set}
+}
+
+// patchOf returns the settings of some changes, of which a later one takes precedence.
+func patchOf(changes []change) (set patch.Patch) {
+	for _, c := range changes {
+		set = set.Merge(c.Set)
+	}
+	return set
+}
+
+// An approach is a strategy of the scenario with some changes. The review leaves it as it is, and chooses its servers.
+type approach struct {
 	strategy string
-	set      patch.Patch        // describes the peak, such as more data
-	atPeak   *scenario.Scenario // the strategy with set; nil until the design has been applied
 	changes  []change
-	fixes    []change // what it takes to recover from a failure, whatever the approach
-	replicas int      // per shard; 0 for those of the strategy
-	machine  machine
-	shards   int
+	set      patch.Patch        // the changes, after the patch that turns off the strategy's own events
+	scenario *scenario.Scenario // has only the strategy, with that patch
+	settings *scenario.Settings
+	layout   []change // what any other design than the written one needs in order to be resized and to fail over
 
-	isFixed       bool // keep the layout of the strategy, even if it cannot fail over
-	ignoresMaxCPU bool
+	loads, sizes []int64 // the CPU time and the memory of each slot; nil if any number of shards divides them evenly
+	shares       map[placement]usage
+	nodes        map[machine]*node
 }
 
-// A change is one step away from today's cluster, along with the patch that applies it.
-type change struct {
-	result.Change
-	set patch.Patch
-}
-
-// with returns d with further changes.
-func (d design) with(changes ...change) design {
-	d.changes = slices.Concat(d.changes, changes)
-	return d
-}
-
-// withFixes returns d with further fixes.
-func (d design) withFixes(fixes ...change) design {
-	d.fixes = slices.Concat(d.fixes, fixes)
-	return d
-}
-
-func (d *design) allChanges() []change { return slices.Concat(d.changes, d.fixes) }
-
-// has reports whether d has the change or fix with the given name.
-func (d *design) has(name string) bool {
-	return slices.ContainsFunc(d.allChanges(), func(c change) bool { return c.Name == name })
-}
-
-func (d *design) changesApplication() bool {
-	return slices.ContainsFunc(d.allChanges(), func(c change) bool { return c.ChangesApplication })
-}
-
-func (d *design) hasCaveat() bool {
-	return slices.ContainsFunc(d.allChanges(), func(c change) bool { return c.Caveat != "" })
-}
-
-// An option is a design that has been applied to the scenario, with its results so far.
-type option struct {
-	design
-	layout           []change           // what any design needs in order to be resized and to fail over
-	overrides        patch.Patch        // every change to the strategy
-	machinesPerShard float64            // 0 unless nodes share machines
-	scenario         *scenario.Scenario // has only the strategy, with the overrides
-	settings         *scenario.Settings
-
-	stage     stage
-	transfer  float64 // monthly cost of cross-zone traffic, from its own run or from that of its approach
-	maxShards int
-	parent    *option // the option whose miss its last changes are meant to avoid; may be nil
-	// isApproach marks the first machine of an approach, from whose run the sizes of the others are predicted.
-	isApproach bool
-	isAdmitted bool // it may get plain runs: it has been counted against maxAttempts, or stems from one that has
-	isTooLarge bool // its next run does not fit in the budget
-	dropsWork  bool // its approach leaves out some of today's work, so it is no option
-	isPinned   bool // it is the next smaller of another option, and is neither resized nor remedied
-
-	isScouted bool // its short runs have been started ahead
-	isDrafted bool // it has been the answer of a draft
-
-	failureSize float64 // operations of its failure at the peak; 0 until it has been confirmed
-
-	smaller *option // the next smaller cluster; nil if there is none or it has not been tried
-
-	healthy       result.Checks // at the peak, at the highest fidelity so far
-	failures      result.Checks // the one at the peak, if any, and then those at a light load, worst first
-	capacity      *result.StrategyCapacity
-	estimatedLoad float64  // see [result.Option.EstimatedMaxLoad]
-	slotRanges    []string // see [result.Option.SlotRanges]
-}
-
-// checks returns all runs of o.
-func (o *option) checks() result.Checks { return slices.Concat(o.healthy, o.failures) }
-
-// hasMissed reports whether some run of o does not meet its thresholds.
-func (o *option) hasMissed() bool { return len(o.checks()) > 0 && !o.checks().Passed() }
-
-// canBeAnswer reports whether o has the engine and the limits that the question asks for.
-func (o *option) canBeAnswer() bool { return !o.ignoresMaxCPU && !o.has(toValkey) }
-
-// isSame reports whether o and other are the same cluster.
-func (o *option) isSame(other *option) bool {
-	return o.strategy == other.strategy && o.overrides.Equal(other.overrides)
-}
-
-// newOption applies d to the scenario. It returns [scenario.Errors] if the changes conflict with other settings.
-func (r *reviewer) newOption(d design) (*option, error) {
-	o := &option{design: d}
-	return o, r.apply(o)
-}
-
-// apply sets the overrides and the settings of o from its design.
-func (r *reviewer) apply(o *option) (err error) {
-	if o.atPeak == nil {
-		if o.atPeak, err = r.load(o.strategy, o.set); err != nil {
-			return err
-		}
+// newApproach returns an approach, or [scenario.Errors] if its changes are invalid.
+func (r *reviewer) newApproach(strategy string, changes ...change) (*approach, error) {
+	a := &approach{strategy: strategy, changes: changes, shares: map[placement]usage{}, nodes: map[machine]*node{}}
+	s, err := r.load(strategy, nil)
+	if err != nil {
+		return nil, err
 	}
-	s := o.atPeak
-	o.overrides = slices.Clone(o.set)
-	written := &s.Strategies[0].Settings.Cluster
-	if o.replicas > 0 {
-		o.overrides = o.overrides.Set("cluster.replicas", o.replicas)
+	// The review's failures take the place of the events, and need the cluster bus.
+	a.set = lab.EventsOff(&s.Strategies[0].Settings)
+	if _, isStated := s.Written(strategy, "cluster.gossip"); isStated && !s.Strategies[0].Settings.Cluster.Gossip {
+		a.set = a.set.Set("cluster.gossip", true)
 	}
-	if !o.isFixed {
-		nodesPerShard := 1 + cmp.Or(o.replicas, written.Replicas.Max())
-		machines := min(written.Machines, written.MaxNodes())
-		o.machinesPerShard = float64(nodesPerShard*machines) / float64(written.MaxNodes())
-		o.layout = layoutChanges(&s.Strategies[0].Settings)
+	a.set = a.set.Merge(patchOf(changes))
+	if a.scenario, err = r.load(strategy, a.set); err != nil {
+		return nil, err
 	}
-	if len(written.Slots) > 0 && !o.isFixed {
-		o.overrides = o.overrides.Set("cluster.slots", []string{})
-	}
-	for _, c := range slices.Concat(o.layout, o.allChanges()) {
-		o.overrides = append(o.overrides, c.set...)
-	}
-	o.overrides = append(o.overrides, o.machine.overrides(s)...)
-	o.overrides = o.overrides.Set(capacity.Primaries, o.shards)
-	o.overrides = o.overrides.Merge(o.sharedMachines(o.shards))
-	if s, err = r.load(o.strategy, o.overrides); err == nil {
-		o.scenario, o.settings = s, &s.Strategies[0].Settings
-	}
-	return err
+	a.settings = &a.scenario.Strategies[0].Settings
+	a.layout = neededLayout(a.settings)
+	return a, nil
 }
 
-// sharedMachines returns the patch that gives the shards as many nodes per machine as the strategy has, or nil if
-// each node has its own machine.
-func (o *option) sharedMachines(shards int) patch.Patch {
-	if o.machinesPerShard == 0 {
-		return nil
-	}
-	return patch.Set("cluster.machines", max(quorum, int(math.Ceil(o.machinesPerShard*float64(shards)))))
+// with returns the approach that has further changes than a.
+func (r *reviewer) with(a *approach, changes ...change) (*approach, error) {
+	return r.newApproach(a.strategy, slices.Concat(a.changes, changes)...)
+}
+
+// load returns the named strategy of the scenario with a patch. The error is [scenario.Errors] if they conflict.
+func (r *reviewer) load(strategy string, p patch.Patch) (*scenario.Scenario, error) {
+	return r.scenario.Apply(scenario.Variant{Base: strategy, Patch: p})
 }
 
 // quorum is the smallest number of primaries, or of zones, among which a majority remains
 // when one fails. Only a majority can promote a replica.
 const quorum = 3
 
-const addSentinel = "sentinel"
-
-// layoutChanges returns the changes that let s have any number of shards, and fail over when it loses a zone.
-func layoutChanges(s *scenario.Settings) (all []change) {
+// neededLayout returns the changes that let s have any number of shards, and fail over when it loses a zone.
+func neededLayout(s *scenario.Settings) (all []change) {
 	c := &s.Cluster
 	add := func(applies bool, name, action string, set patch.Patch) {
 		if applies {
-			all = append(all, change{result.Change{Name: name, Action: action}, set})
+			all = append(all, newChange(name, action, set))
 		}
 	}
 	isUneven := len(c.Slots) > 0 && *new(c.Topology()).Table() != *slots.Even(c.Primaries)
-	add(isUneven, "new-slots", "reassign the hash slots", nil)
-	// Keeping the rule would take the same downtime as introducing it.
+	// Keeping a rule would take the same downtime as introducing it.
 	losesRule := c.HasPlacementRule() && s.Permission("cluster.balance").Access != catalog.Online
-	add(losesRule, "equal-slots", "give every shard the same number of hash slots",
+	add(isUneven || losesRule, "equal-slots", "give every shard the same number of hash slots",
 		patch.Set("cluster.balance", patch.Default).Set("cluster.isolate", []string{}))
 	failover := "add automatic failover with three Sentinels"
 	if s.Provider() != "" { // Sentinels stand in for the provider's own mechanism.
 		failover = "turn on automatic failover"
 	}
-	add(c.Kind == scenario.KindStandalone, addSentinel, failover, patch.Set("cluster.kind", scenario.KindSentinel))
-	add(c.Zones < quorum, "three-zones", "spread the nodes across 3 availability zones",
-		patch.Set("cluster.zones", quorum))
+	add(c.Kind == scenario.KindStandalone, "sentinel", failover, patch.Set("cluster.kind", scenario.KindSentinel))
+	zones := fewestZones(s)
+	add(c.Zones < zones, "more-zones", fmt.Sprint("spread the nodes across ", zones, " availability zones"),
+		patch.Set("cluster.zones", zones))
+	add(len(c.Placement) > 0, "even-zones", "spread the nodes evenly across the zones",
+		patch.Set("cluster.placement", patch.Default))
+	add(c.Machines%max(zones, c.Zones) != 0, "even-machines", "use the same number of machines in each zone", nil)
+	replicas := max(c.Replicas.Max(), fewestReplicas(s))
+	add(slices.ContainsFunc(append([]int{c.Replicas.Max()}, c.Replicas...), func(n int) bool { return n != replicas }),
+		"more-replicas", "give each primary "+text.Plural(replicas, "replica"), patch.Set("cluster.replicas", replicas))
 	return all
 }
 
-// isSharded reports whether a cluster can have more than one primary.
-func isSharded(c *scenario.Cluster) bool {
-	return c.Kind != scenario.KindStandalone && c.Kind != scenario.KindSentinel
+// fewestZones returns the number of zones with which s can lose one. Without cluster mode, a managed service needs no
+// quorum among the nodes.
+func fewestZones(s *scenario.Settings) int {
+	if s.Provider() != "" && s.Cluster.Kind != scenario.KindCluster {
+		return 2
+	}
+	return quorum
 }
 
-// mostShards is the size of the largest cluster to consider. It is ElastiCache's limit.
-const mostShards = 500
+// fewestReplicas returns the number of replicas with which s still accepts writes after it has lost a node.
+func fewestReplicas(s *scenario.Settings) int {
+	needed := s.Node.MinReplicasToWrite
+	for _, w := range s.Workloads {
+		needed = max(needed, w.WaitReplicas)
+	}
+	return needed + 1
+}
 
-// shardCounts returns the numbers of shards in a range that o may have. It leaves out those with which one zone
-// would hold half of the primaries, as four do in three zones, because the others could not elect new ones.
-func (o *option) shardCounts(from, to int) []int {
-	c := &o.settings.Cluster
-	if o.isFixed || !isSharded(c) {
-		from, to = max(from, c.Primaries), min(to, c.Primaries)
+// A family is a design without its number of shards. A field that is zero has the value of the approach.
+type family struct {
+	*approach
+	machine  machine
+	replicas int
+	threads  int
+	balance  string // a value of cluster.balance
+	isSingle bool   // it has one shard, which a managed service fails over without a quorum
+}
+
+// A design is a cluster that the review can simulate.
+type design struct {
+	family
+	shards      int
+	isAsWritten bool // it has the servers of its approach, without the changes to their layout
+	fixes       int  // how many of the reviewer's fixes it has
+}
+
+// own returns the family that differs from a in nothing but its layout.
+func (a *approach) own() family {
+	return family{approach: a, isSingle: a.settings.Cluster.Primaries == 1 && a.settings.Provider() != ""}
+}
+
+func (f family) withSingleShard() family {
+	f.isSingle, f.balance = true, ""
+	return f
+}
+
+func (a *approach) asWritten() design {
+	return design{family: a.own(), shards: a.settings.Cluster.Primaries, isAsWritten: true}
+}
+
+// design returns the member of f that has the given number of shards, and all fixes that are known.
+func (r *reviewer) design(f family, shards int) design {
+	d := design{family: f, shards: shards, fixes: len(r.fixes)}
+	d.isAsWritten = f == f.own() && shards == f.settings.Cluster.Primaries && f.layout == nil
+	return d
+}
+
+// replicaCount returns the replicas of each shard.
+func (d design) replicaCount() int {
+	written := d.settings.Cluster.Replicas.Max()
+	if d.isAsWritten {
+		return written
 	}
-	if from > to {
-		return nil
+	return cmp.Or(d.replicas, max(written, fewestReplicas(d.settings)))
+}
+
+// zones returns the number of zones of d.
+func (d design) zones() int {
+	if d.isAsWritten {
+		return max(1, d.settings.Cluster.Zones)
 	}
-	return slices.DeleteFunc(capacity.Between(from, to), func(n int) bool {
-		return !o.isFixed && c.Kind == scenario.KindCluster && 2*((n+c.Zones-1)/c.Zones) >= n
+	return max(fewestZones(d.settings), d.settings.Cluster.Zones)
+}
+
+// machines returns the number of machines of d. If its nodes share them, each has as many nodes as in the approach.
+func (d design) machines() int {
+	c := &d.settings.Cluster
+	nodes := d.shards * (1 + d.replicaCount())
+	switch {
+	case d.isAsWritten:
+		return min(cmp.Or(c.Machines, nodes), new(c.Topology()).InitialNodes())
+	case c.Machines == 0:
+		return nodes
+	}
+	perZone := math.Ceil(float64(nodes*c.Machines) / float64(c.MaxNodes()*d.zones()))
+	return min(nodes, int(perZone)*d.zones())
+}
+
+// layoutChanges returns the changes to the layout of its approach that d has.
+func (d design) layoutChanges() []change {
+	return slices.DeleteFunc(slices.Clone(d.layout), func(c change) bool {
+		return d.isAsWritten || d.replicas > 0 && c.Set.Touches("cluster.replicas")
 	})
 }
 
-// cost returns the monthly cost of o or, without prices, its number of nodes.
-func (o *option) cost() float64 {
-	c := &o.settings.Cluster
-	nodes := float64(min(cmp.Or(c.Machines, c.MaxNodes()), c.MaxNodes()))
-	if price := o.settings.Billing.Node; price.Known() {
-		return float64(nodes*price.Amount*scenario.HoursPerMonth) + o.transfer
+// changesOf returns the named changes from the strategy of d to d.
+func (r *reviewer) changesOf(d design) []change {
+	all := slices.Concat(d.changes, r.fixes[:d.fixes], d.layoutChanges())
+	if d.balance != "" {
+		all = append(all, newChange("balance", "balance the hash slots by "+d.balance,
+			patch.Set("cluster.balance", d.balance)))
 	}
-	return nodes
+	return all
 }
 
-// transferCost returns the monthly cost of the cross-zone traffic in a run, or 0 if it is unknown.
-func transferCost(c *result.Check) float64 {
-	if c.Monthly == nil || c.Monthly.Transfer == nil {
-		return 0
+// patch returns all settings that turn the strategy of d into d under the given demand, apart from its load.
+func (r *reviewer) patch(d design, demand result.Demand) patch.Patch {
+	set := d.set.Merge(scaled(d.scenario, demand)).Merge(patchOf(r.changesOf(d)))
+	if d.isAsWritten {
+		return set
 	}
-	return *c.Monthly.Transfer
-}
-
-// growData returns the patch that multiplies the data of s by factor. It leaves out small sets
-// of keys, such as queues and counters, which hold little data but decide where the load goes.
-func growData(s *scenario.Scenario, factor float64) (set patch.Patch) {
-	const fewKeys, fewBytes = 1000, 10e6
-	if factor == 1 {
-		return nil
-	}
-	strategy := &s.Strategies[0]
-	grow := func(path patch.Path, amount int64) { set = set.Set(path, whole(float64(amount)*factor)) }
-	for _, w := range strategy.Settings.Workloads {
-		path, count := patch.Workload(w.Name), strategy.Settings.CountWithTenants(&w)
-		_, bytes := stored(w)
-		_, hasCount := s.Written(strategy.Name, path.Join("count"))
-		isLarge := count > fewKeys || hasCount && count > 1 && bytes > fewBytes
-		if w.ResultingSize > 0 {
-			grow(path.Join("total_size"), w.ResultingSize)
-		} else if isLarge && (hasCount || w.PartOf == "") {
-			grow(path.Join("count"), int64(count))
+	c := &d.settings.Cluster
+	add := func(applies bool, path patch.Path, value any) {
+		if applies {
+			set = set.Set(path, value)
 		}
 	}
-	if extra := strategy.Settings.Cluster.ExtraData; extra > 0 {
-		grow("cluster.extra_data", extra)
+	add(true, capacity.Primaries, d.shards)
+	add(len(c.Slots) > 0, "cluster.slots", []string{})
+	add(d.replicas > 0 || len(c.Replicas) > 1, "cluster.replicas", d.replicaCount())
+	add(c.Machines > 0, "cluster.machines", d.machines())
+	add(d.threads > 0, "node.io_threads", d.threads)
+	return set.Merge(d.machine.overrides(d.scenario))
+}
+
+// shardCounts returns the numbers of shards that f may have, up to the given one. It leaves out those with which one
+// zone would hold half of the primaries, as four do in three zones, because the others could not elect new ones.
+func (f family) shardCounts(most int) []int {
+	c := &f.settings.Cluster
+	switch {
+	case c.Kind == scenario.KindClientSharded: // It cannot fail over.
+		return nil
+	case f.isSingle || c.Kind != scenario.KindCluster:
+		return []int{1}
 	}
-	return set
+	zones := max(quorum, c.Zones)
+	return slices.DeleteFunc(capacity.Between(quorum, most), func(n int) bool { return 2*((n+zones-1)/zones) >= n })
 }
 
-// whole rounds x for a setting that takes an integer.
-func whole(x float64) int64 { return int64(math.RoundToEven(x)) }
-
-// isSameApproach reports whether o and other differ only in their machines, shards, replicas and fixes.
-func (o *option) isSameApproach(other *option) bool {
-	return o.strategy == other.strategy && o.ignoresMaxCPU == other.ignoresMaxCPU &&
-		len(o.changes) == len(other.changes) && o.isPartOf(other)
+// families returns the families of a that have the given numbers of replicas, of which 0 stands for its own. It leaves
+// out those whose slots cannot be placed with the given access. The first family differs least from a.
+func (r *reviewer) families(a *approach, access catalog.Access, replicas ...int) (all []family) {
+	s := a.settings
+	balances := []string{""}
+	if s.Cluster.HasSlots() && !s.Cluster.HasPlacementRule() &&
+		!s.PermissionFor(patch.Set("cluster.balance", scenario.BalanceLoad)).Access.IsStricterThan(access) {
+		balances = append(balances, scenario.BalanceLoad, scenario.BalanceMemory)
+	}
+	threads := []int{0}
+	if s.Allows(patch.Set("node.io_threads", 2)) && s.Node.IOThreads == 1 && s.Cluster.Behavior().IOThreads {
+		threads = append(threads, 2, 4)
+	}
+	for _, m := range r.machines(a) {
+		for _, n := range threads {
+			if node := r.node(a, m); node == nil || n > 0 && node.cores < coresFor(s, n) {
+				continue
+			}
+			for _, count := range replicas {
+				f := family{approach: a, machine: m, replicas: count, threads: n}
+				if a.own().isSingle {
+					all = append(all, f.withSingleShard())
+				}
+				for _, f.balance = range balances {
+					if s.Cluster.HasSlots() || !a.own().isSingle {
+						all = append(all, f)
+					}
+				}
+			}
+		}
+	}
+	return all
 }
 
-// isPartOf reports whether whole has all of the changes of o, apart from its fixes.
-func (o *option) isPartOf(whole *option) bool {
-	return !slices.ContainsFunc(o.changes, func(c change) bool { return !whole.has(c.Name) })
+// keptReplicas returns the numbers of replicas to consider if a gives none up. More are of use only if they serve
+// reads.
+func (a *approach) keptReplicas() []int {
+	counts := []int{0}
+	if a.settings.ReadsFromReplicas() {
+		own := design{family: a.own()}
+		for n := own.replicaCount() + 1; n <= max(own.replicaCount()+1, own.zones()-1); n++ {
+			counts = append(counts, n)
+		}
+	}
+	return counts
+}
+
+// fewerReplicas returns the fewest replicas that a failover needs, or nothing if a has no more than that.
+func (a *approach) fewerReplicas() []int {
+	if fewest := fewestReplicas(a.settings); fewest < a.settings.Cluster.Replicas.Max() {
+		return []int{fewest}
+	}
+	return nil
+}
+
+// asCluster returns a in cluster mode, or nil if it is in that mode already or cannot be.
+func (r *reviewer) asCluster(a *approach) *approach {
+	s := a.settings
+	set := patch.Set("cluster.kind", scenario.KindCluster).Set(capacity.Primaries, max(quorum, s.Cluster.Primaries))
+	if s.Cluster.Kind == scenario.KindCluster || !s.Allows(set[:1]) {
+		return nil
+	}
+	move := newChange("cluster-mode", "move to cluster mode", set)
+	move.TradeOff = "clients must support it, and the keys of a command must share a hash slot"
+	changes := []change{move}
+	timeout, path := s.FailureTimeout()
+	if _, isStated := a.scenario.Written(a.strategy, path); path != "" && isStated {
+		changes = append(changes, newChange("failure-timeout", "", patch.Set("cluster.node_timeout", timeout)))
+	}
+	cluster, _ := r.with(a, changes...) // If that is invalid, there is no such approach.
+	return cluster
 }

@@ -4,26 +4,19 @@ import (
 	"cmp"
 	"fmt"
 	"math"
-	"slices"
 
 	"hotslot/internal/patch"
 	"hotslot/internal/scenario"
-	"hotslot/internal/search/capacity"
 )
 
-// A machine is what each node runs on: a node type, or a pod of some size. The zero value is that of the strategy.
+// A machine is what each node runs on: a node type, or a pod of some size. The zero value is that of the approach.
 type machine struct {
 	nodeType string
 	cores    float64 // CPU limit of a pod
 	memory   int64   // its memory limit in bytes
 }
 
-const (
-	gib = 1 << 30
-	// maxPodMemory is the memory limit of the largest pod to consider, unless today's is larger.
-	// Forks and full syncs take longer with more.
-	maxPodMemory = 32 * gib
-)
+const gib = 1 << 30
 
 // overrides returns the patch that moves the only strategy of s to m.
 func (m machine) overrides(s *scenario.Scenario) (set patch.Patch) {
@@ -36,107 +29,106 @@ func (m machine) overrides(s *scenario.Scenario) (set patch.Patch) {
 			set = set.Set(path, value)
 		}
 	}
-	if m.nodeType != "" && m.nodeType != node.Type { // What the scenario states describes its own nodes.
+	if m.nodeType != "" { // What the scenario states describes its own nodes.
 		t := s.Catalog.Find(m.nodeType)
 		add(true, "node.type", t.Name)
 		add(statesMemory, "node.maxmemory", t.UsableMemory())
 		add(statesBandwidth, "network.node_bandwidth", fmt.Sprint(t.Bandwidth, "B/s"))
 	}
-	add(m.cores > 0 && m.cores != node.CPULimit, "node.cpu_limit", m.cores)
-	if m.memory > 0 && m.memory != node.MemoryLimit { // Keep the same share for forks and buffers.
-		add(true, "node.memory_limit", patch.Bytes(m.memory/gib*gib))
+	add(m.cores > 0, "node.cpu_limit", m.cores)
+	if m.memory > 0 { // Keep the same share for forks and buffers.
+		add(true, "node.memory_limit", patch.Bytes(m.memory))
 		add(statesMemory, "node.maxmemory", whole(float64(node.Maxmemory)/float64(node.MemoryLimit)*float64(m.memory)))
 	}
 	return set
 }
 
-// machines returns the machines that have a price and a core for each thread of s, starting with its own. Pods
-// have the most memory, until [reviewer.fitPod] reduces it.
-func (r *reviewer) machines(s *scenario.Settings) (all []machine) {
-	node := &s.Node
+// machines returns the machines of a that have a price, starting with its own.
+func (r *reviewer) machines(a *approach) []machine {
+	s, all := a.settings, []machine{{}}
 	if s.Billing.Core.Known() {
-		return pods(s)
+		return append(all, pods(s)...)
 	}
-	hasCores := func(cores float64) bool {
-		return node.IOThreads <= r.settings.Node.IOThreads || cores == 0 || cores >= float64(node.IOThreads)
-	}
-	if !hasCores(node.CPULimit) { // The limit applies on every node type.
-		return nil
-	}
-	if hasCores(float64(s.Cluster.Cores)) {
-		all = append(all, machine{})
-	}
-	if node.Hardware == nil || !s.Billing.Node.Known() {
+	if s.Node.Hardware == nil || !s.Billing.Node.Known() {
 		return all
 	}
 	engine := s.Cluster.Engine()
-	for _, t := range r.scenario.Catalog.Alternatives(node.Hardware, engine) {
-		if t.Name != node.Type && t.Prices[engine].Currency == s.Billing.Node.Currency && hasCores(float64(t.Cores)) {
+	for _, t := range r.scenario.Catalog.Alternatives(s.Node.Hardware, engine) {
+		if t.Name != s.Node.Type && t.Prices[engine].Currency == s.Billing.Node.Currency {
 			all = append(all, machine{nodeType: t.Name})
 		}
 	}
 	return all
 }
 
-// pods returns the pods to consider, from the most cores to the fewest. A node can use one core for each thread,
-// and one for the child that writes a snapshot.
+// coresFor returns the cores that a node of s can use with some I/O threads: one for each, and one for the child that
+// writes a snapshot.
+func coresFor(s *scenario.Settings, threads int) float64 {
+	if s.Node.Forks() {
+		threads++
+	}
+	return float64(threads)
+}
+
+// pods returns the other pods to consider than those of s.
 func pods(s *scenario.Settings) (all []machine) {
-	node := &s.Node
-	threads := float64(node.IOThreads)
-	cores := []float64{threads, max(threads, node.CPULimit)}
-	if threads == 1 { // I/O threads spin, and would use up a smaller limit.
-		cores = append(cores, 0.5, 0.75, node.CPULimit)
-	}
-	if node.Forks() {
-		cores = append(cores, threads+0.25, threads+0.5, threads+1)
-	}
-	slices.Sort(cores)
-	for _, limit := range slices.Backward(slices.Compact(cores)) {
-		pod := machine{cores: limit}
-		if s.Billing.Memory.Known() && node.Maxmemory > 0 {
-			pod.memory = wholeGiB(float64(max(maxPodMemory, node.MemoryLimit)))
+	const mostGiB = 32 // Forks and full syncs take longer with more.
+	memories := []int64{0}
+	for size := int64(gib); size <= mostGiB*gib && s.Billing.Memory.Known() && s.Node.Maxmemory > 0; size += gib {
+		if size != s.Node.MemoryLimit {
+			memories = append(memories, size)
 		}
-		all = append(all, pod)
+	}
+	fewest := 0.0
+	if s.Node.IOThreads > 1 || s.Node.Forks() { // They would use up a smaller limit, and stop the main thread.
+		fewest = coresFor(s, s.Node.IOThreads)
+	}
+	for _, cores := range []float64{0, 0.5, 1, 1.5, 2, 3, 4, 5} {
+		isTooSmall := cmp.Or(cores, s.Node.CPULimit) < fewest
+		for _, size := range memories {
+			if m := (machine{cores: cores, memory: size}); m != (machine{}) && cores != s.Node.CPULimit && !isTooSmall {
+				all = append(all, m)
+			}
+		}
 	}
 	return all
 }
 
-func wholeGiB(bytes float64) int64 { return int64(max(1, math.Ceil(bytes/gib))) * gib }
-
-// fitPod gives the pods of o, if it has any, the least memory for data that puts the given pressure on them now.
-// Without a limit on memory, they get as much in total as today's have.
-func (r *reviewer) fitPod(o *option, pressure float64) {
-	const slack = 1.01 // for the keys that a short run leaves out
-	switch memory := &o.machine.memory; {
-	case *memory == 0:
-	case pressure > 0:
-		*memory = min(*memory, wholeGiB(float64(*memory)*pressure*slack))
-	default:
-		*memory = wholeGiB(
-			r.DataGrowth * float64(r.settings.Node.MemoryLimit) * float64(r.today.shards) / float64(o.shards),
-		)
-	}
+// A node describes a machine as the loader has set it up.
+type node struct {
+	price float64 // per hour; 1 if the scenario has no price, so that plans are ranked by their machines
+	cores float64 // 0 if unknown
+	// size holds the small GETs per second that one thread serves, maxmemory and the bandwidth. It is 0 for a resource
+	// without a limit.
+	size usage
 }
 
-// moved returns an optimistic prediction of the pressure on the machines of to, if it is p on those of from.
-func moved(p capacity.Pressure, from, to *scenario.Settings) capacity.Pressure {
-	const optimism = 0.95
-	ratio := func(amount func(*scenario.Settings) float64) float64 {
-		if amount(to) == 0 { // no limit
-			return 0
-		}
-		return optimism * amount(from) / amount(to)
+// node returns the node of a on m, or nil if the scenario rules that machine out.
+func (r *reviewer) node(a *approach, m machine) *node {
+	if n, isKnown := a.nodes[m]; isKnown {
+		return n
 	}
-	cores := func(s *scenario.Settings) float64 { return min(1, cmp.Or(s.Node.CPULimit, 1)) }
-	forSockets := ratio(func(s *scenario.Settings) float64 {
-		costs, _ := s.Node.CostModel() // checked when the scenario was loaded
-		return min(costs.GetsPerSecond(), math.MaxFloat32) * cores(s)
-	})
-	forCommands := ratio(func(s *scenario.Settings) float64 { return *cmp.Or(s.Node.Costs.Speed, new(1.0)) * cores(s) })
-	return capacity.Pressure{
-		// A busier node spends less time on each command, so it has more room than its utilization suggests.
-		CPU:     p.CPU * min(1, p.CPU) * min(forSockets, forCommands),
-		Memory:  p.Memory * ratio(func(s *scenario.Settings) float64 { return float64(s.Node.Maxmemory) }),
-		Network: p.Network * ratio(func(s *scenario.Settings) float64 { return float64(s.Network.NodeBandwidth) }),
+	a.nodes[m] = nil
+	loaded, err := r.load(a.strategy, a.set.Merge(m.overrides(a.scenario)))
+	if err != nil {
+		return nil
 	}
+	s := &loaded.Strategies[0].Settings
+	costs, _ := s.Node.CostModel() // checked when the scenario was loaded
+	n := &node{price: 1, cores: cmp.Or(s.Node.CPULimit, float64(s.Cluster.Cores))}
+	if s.Billing.Node.Known() {
+		n.price = s.Billing.Node.Amount
+	}
+	n.size = usage{
+		cpu:       min(costs.GetsPerSecond(), math.MaxFloat32) * min(1, cmp.Or(n.cores, 1)),
+		memory:    float64(s.Node.Maxmemory),
+		bandwidth: float64(s.Network.NodeBandwidth),
+	}
+	a.nodes[m] = n
+	return n
+}
+
+// price returns the cost of the machines of d per hour.
+func (r *reviewer) price(d design) float64 {
+	return float64(d.machines()) * r.node(d.approach, d.machine).price
 }

@@ -1,19 +1,16 @@
 package review
 
 import (
-	"bytes"
-	"errors"
 	"fmt"
-	"io"
 	"math"
 	"slices"
 	"strings"
 	"testing"
 
+	"hotslot/internal/patch"
 	"hotslot/internal/run/experiment"
 	"hotslot/internal/scenario"
 	"hotslot/internal/testutil/tier"
-	"hotslot/reports/reviewdoc"
 	"hotslot/result"
 )
 
@@ -33,54 +30,24 @@ func run(t *testing.T, text string, o scenario.Options) *result.Result {
 }
 
 // runLonger runs the file of a question with a seed that no review uses, and five times its duration.
-func runLonger(t *testing.T, q *question, strategy string, set []string, load float64) *result.Strategy {
+func runLonger(t *testing.T, q *generatedQuestion, set []string, load float64) *result.Strategy {
 	t.Helper()
 	return &run(t, q.text, scenario.Options{
-		Strategies: []string{strategy},
-		Set:        append(slices.Clone(set), "hold_peak=true"),
-		Load:       load,
-		Seed:       new(uint64(1000)),
-		Duration:   new(5 * parse(t, q.text).Strategies[0].Settings.Duration),
+		Set:      append(slices.Clone(set), "hold_peak=true"),
+		Load:     load,
+		Seed:     new(uint64(1000)),
+		Duration: new(5 * parse(t, q.text).Strategies[0].Settings.Duration),
 	}).Strategies[0]
 }
 
 // missed returns the thresholds that do not pass.
-func missed(all []result.Threshold) (exprs []string) {
-	for _, th := range all {
+func missed(s *result.Strategy) (exprs []string) {
+	for _, th := range s.SLO.Thresholds {
 		if th.Verdict != result.Pass {
-			exprs = append(exprs, fmt.Sprintf("%s: %s (%.4g)", th.Strategy, th.Expr, th.Value))
+			exprs = append(exprs, fmt.Sprintf("%s (%.4g)", th.Expr, th.Value))
 		}
 	}
 	return exprs
-}
-
-// audit returns the document of r, after checking the claims that do not need a run.
-func audit(t *testing.T, r *result.Review) string {
-	t.Helper()
-	var markdown bytes.Buffer
-	if err := errors.Join(
-		reviewdoc.Document(r, true).WriteMarkdown(&markdown),
-		reviewdoc.Document(r, false).WriteText(io.Discard, 120, false),
-		result.Encode(io.Discard, r),
-	); err != nil {
-		t.Fatal(err)
-	}
-	if o := r.Find(result.SmallerRole); o != nil && o.Checks.Passed() {
-		t.Error("a smaller cluster than the first option has missed nothing")
-	}
-	for i, o := range r.Options {
-		hasCaveat := slices.ContainsFunc(o.Changes, func(c result.Change) bool { return c.Caveat != "" })
-		changesQuestion := o.Is(result.NoHeadroomRole) || o.Is(result.ValkeyRole)
-		if o.Verdict == result.Pass && !changesQuestion && !hasCaveat && 1.05*o.Cost() < r.Options[0].Cost() {
-			t.Errorf("option %d passes and is cheaper than the first", i+1)
-		}
-		for _, kind := range []result.CheckKind{result.NormalRun, result.MarginRun, result.FailureRun} {
-			if c := o.Checks.Find(kind); o.Verdict == result.Pass && (c == nil || missed(c.SLO.Thresholds) != nil) {
-				t.Errorf("option %d meets the target, but has not passed a %s run", i+1, kind)
-			}
-		}
-	}
-	return strings.NewReplacer(`\`, "", "&lt;", "<", "&gt;", ">", "\u00a0", " ").Replace(markdown.String())
 }
 
 // repeat checks that the saved scenario of a review passes, and gives exactly the numbers in the review.
@@ -90,118 +57,105 @@ func repeat(t *testing.T, r *result.Review) {
 	if err := saved.Err(); err != nil {
 		t.Errorf("the saved scenario does not pass: %v", err)
 	}
-	for _, o := range append(slices.Clone(r.Options), r.Today) {
-		for _, c := range o.Checks {
-			s := saved.Strategy(c.Run.Name)
-			if c.Failure != nil && c.SLO.IsMet() && !s.SLO.IsMet() {
-				t.Errorf("%s passes in the review, but a plain run misses %q", c.Run.Name, missed(s.SLO.Thresholds))
-			}
-			if c.Run.Seeds > 0 {
-				own := scenario.Options{Strategies: []string{c.Run.Name}, Seed: &c.Run.Seed, Seeds: &c.Run.Seeds}
-				s = &run(t, r.Text, own).Strategies[0]
-			}
-			cost, _ := c.Monthly.Total()
-			got := []float64{s.Throughput.Mean, s.Errors.Rate, s.Cost.MemoryNeeded, s.Cost.PricePerMonth}
-			want := []float64{c.Throughput, c.ErrorRate, c.Memory, cost}
-			if c.Failure != nil {
-				got, want = append(got, s.Accounting.Fault.RecoveryS), append(want, c.Failure.Recovery)
-			} else if !math.IsNaN(float64(c.P99)) {
-				got, want = append(got, s.Latency.P99.Mean), append(want, float64(c.P99))
-			}
-			if !slices.Equal(got, want) {
-				t.Errorf("%s: a plain run gives %v, but the review says %v", c.Run.Name, got, want)
-			}
+	checks := result.Checks{r.Today.Failure, r.Plan.Peak().Failure}
+	for _, c := range r.Cells() {
+		checks = append(checks, c.Checks...)
+	}
+	for _, c := range checks {
+		s := saved.Strategy(c.Run.Name)
+		if c.Run.Seeds > 0 {
+			own := scenario.Options{Strategies: []string{c.Run.Name}, Seed: &c.Run.Seed, Seeds: &c.Run.Seeds}
+			s = &run(t, r.Text, own).Strategies[0]
+		}
+		got := []float64{s.Throughput.Mean, s.Errors.Rate, s.Cost.MemoryNeeded}
+		want := []float64{c.Throughput, c.ErrorRate, c.Memory}
+		if c.Failure != nil {
+			got, want = append(got, s.Accounting.Fault.RecoveryS), append(want, c.Failure.Recovery)
+		} else if !math.IsNaN(float64(c.P99)) {
+			got, want = append(got, s.Latency.P99.Mean), append(want, float64(c.P99))
+		}
+		if !slices.Equal(got, want) {
+			t.Errorf("%s: a plain run gives %v, but the review says %v", c.Run.Name, got, want)
 		}
 	}
 }
 
-// The first option and the lower end of each maximum load meet the SLO of the original file in a longer run with
-// another seed. The options have today's data and load.
+// Each design of a plan meets the SLO of the original file in a longer run with another seed, under the highest demand
+// of its phases. So does today's cluster at its maximum load.
 func TestAnswersHoldInPlainRuns(t *testing.T) {
 	tier.Slow(t)
-	questions := append(generated(t, "210-212"), imported(t))
-	forQuestions(t, allExtras, questions, func(t *testing.T, q *question, r *result.Review) {
-		audit(t, r)
-		first := &r.Options[0]
-		for name, o := range map[string]*result.Option{"today": &r.Today, "option 1": first} {
-			if o.Capacity == nil || o.Capacity.NoLoadPasses() {
-				continue
-			}
-			s := runLonger(t, q, o.Strategy, o.Settings.Strings(), float64(o.Capacity.Factor[0]))
-			t.Logf("the maximum load of %s is %v", name, o.Capacity.Factor)
-			if missed := missed(s.SLO.Thresholds); missed != nil {
-				t.Errorf("at the lower end of its maximum load, %s misses %q", name, missed)
+	questions := append(generated(t, "208-210"), imported(t))
+	forQuestions(t, questions, func(t *testing.T, q *generatedQuestion, r *result.Review) {
+		if c := r.Today.MaxLoad; c != nil && !c.NoLoadPasses() {
+			if missed := missed(runLonger(t, q, nil, float64(c.Factor[0]))); missed != nil {
+				t.Errorf("at its maximum load, today's cluster misses %q", missed)
 			}
 		}
-		if r.Verdict == result.Pass {
-			if missed := missed(
-				runLonger(t, q, first.Strategy, first.Settings.Strings(), q.Load).SLO.Thresholds,
-			); missed != nil {
-				t.Errorf("the first option misses %q", missed)
+		if r.Verdict != result.Pass {
+			return
+		}
+		today := storedBytes(t, q, nil)
+		for _, s := range r.Plan.Stages {
+			set := slices.DeleteFunc(slices.Clone(s.Cell.Checks[0].Run.Set), func(c patch.Change) bool {
+				return slices.Contains([]patch.Path{"load", "duration", "warmup"}, c.Path)
+			}).Strings()
+			phase := r.Phases[s.Last]
+			if missed := missed(runLonger(t, q, set, phase.Load)); missed != nil {
+				t.Errorf("%s misses %q", s.Cell.Name, missed)
+			}
+			// The small sets of keys do not grow.
+			if ratio := storedBytes(t, q, set) / today / phase.Data; s.Changes == nil && (ratio < 0.85 || ratio > 1.1) {
+				t.Errorf("%s has %.2f times the data of its phase", s.Cell.Name, ratio)
 			}
 		}
-		checkDataAndLoad(t, q, r)
 	})
 }
 
-// checkDataAndLoad checks that each option that changes no code stores as much as today's cluster would if memory
-// were ample, and is offered the same load.
-func checkDataAndLoad(t *testing.T, q *question, r *result.Review) {
-	measure := func(o *result.Option) (bytes, offered float64) {
-		s := run(t, q.text, scenario.Options{
-			Strategies: []string{o.Strategy},
-			Set: append(o.Settings.Strings(),
-				"node_types.huge.memory=1TB", "node.type=huge", "node.maxmemory=1TB"),
-			Load: q.Load,
-		}).Strategies[0]
-		for _, n := range s.Nodes[:o.Shards] {
-			bytes += n.Memory
-		}
-		return bytes, s.Offered
+// storedBytes returns the data of a cluster on all of its primaries, if memory is ample.
+func storedBytes(t *testing.T, q *generatedQuestion, set []string) (sum float64) {
+	set = append(slices.Clone(set), "node_types.huge.memory=1TB", "node.type=huge", "node.maxmemory=1TB")
+	s := run(t, q.text, scenario.Options{Set: set}).Strategies[0]
+	for _, n := range s.Nodes[:s.Cost.Primaries] {
+		sum += n.Memory
 	}
-	wantBytes, wantLoad := measure(&r.Today)
-	for i, o := range r.Options {
-		if slices.ContainsFunc(o.Changes, func(c result.Change) bool { return c.ChangesApplication }) {
-			continue
-		}
-		if bytes, load := measure(&o); !(math.Abs(bytes/wantBytes-1) < 0.1 && math.Abs(load/wantLoad-1) < 0.01) {
-			t.Errorf("option %d has %.0f bytes at %.0f ops/s, want %.0f at %.0f", i+1, bytes, load, wantBytes, wantLoad)
-		}
-	}
+	return sum
 }
 
-// A grid of plain runs finds no cluster that meets the SLO with headroom, and is over 10% cheaper than
-// the first option.
+// For a lasting load, a grid of plain runs finds no design that meets the SLO with headroom and is over 10% cheaper
+// than the plan. Another node type and balanced slots each count as 15% more, as the guide says.
 func TestAgainstGrid(t *testing.T) {
 	tier.Slow(t)
-	forQuestions(t, noExtras, generated(t, "6-7"), func(t *testing.T, q *question, r *result.Review) {
+	questions := generated(t, "6-7")
+	for _, q := range questions {
+		q.Growth, q.set = 0, nil
+	}
+	forQuestions(t, questions, func(t *testing.T, q *generatedQuestion, r *result.Review) {
 		const mostShards = 24
-		limit := math.Inf(1)
-		if r.Verdict == result.Pass {
-			limit = 0.9 * r.Options[0].Cost()
+		weighted := func(cost float64, nodeType, balance string) float64 {
+			changes := len(
+				slices.DeleteFunc([]bool{nodeType != "medium", balance != ""}, func(is bool) bool { return !is }),
+			)
+			return cost * (1 + 0.15*float64(changes))
 		}
-		layouts := [][]string{{}, {"cluster.balance=load"}}
-		if slices.Contains(q.features, "hit ratio") {
-			layouts = append(layouts, []string{"workload.app.read_from=any"})
+		limit, replicas := math.Inf(1), r.Today.Now.Design.Replicas
+		if r.Verdict == result.Pass && r.Closest == nil {
+			d := &r.Plan.Peak().Cell.Design
+			limit, replicas = 0.9*weighted(d.MonthlyCost, d.NodeType, d.Balance), d.Replicas
 		}
 		for _, nodeType := range []string{"small", "medium", "large"} {
 			price := 730 * parse(t, q.text, "node.type="+nodeType).Strategies[0].Settings.Billing.Node.Amount
-			for shards := 3; shards <= mostShards && 2*float64(shards)*price < limit; shards++ {
-				for _, layout := range layouts {
-					set := append(
-						[]string{
-							"node.type=" + nodeType,
-							fmt.Sprint("cluster.primaries=", shards),
-							"cluster.replicas=1",
-						},
-						layout...)
-					if passesByHand(t, q, set) {
-						t.Fatalf(
-							"%q passes for %.0f, but the first option costs %.0f",
-							set,
-							2*float64(shards)*price,
-							r.Options[0].Cost(),
-						)
+			for _, balance := range []string{"", "load", "memory"} {
+				for shards := 3; shards <= mostShards; shards++ {
+					cost := weighted(float64(shards*(1+replicas))*price, nodeType, balance)
+					set := []string{
+						"node.type=" + nodeType, fmt.Sprint("cluster.primaries=", shards),
+						fmt.Sprint("cluster.replicas=", replicas),
+					}
+					if balance != "" {
+						set = append(set, "cluster.balance="+balance)
+					}
+					if cost < limit && passesByHand(t, q, set) {
+						t.Fatalf("%q passes, and counts as %.0f against the plan's %.0f", set, cost, limit/0.9)
 					}
 				}
 			}
@@ -219,18 +173,18 @@ func TestGridAcceptsAmpleCluster(t *testing.T) {
 
 // passesByHand reports whether a cluster meets the SLO with headroom, also in a longer run, and meets it again
 // soon after the loss of a zone.
-func passesByHand(t *testing.T, q *question, set []string) bool {
+func passesByHand(t *testing.T, q *generatedQuestion, set []string) bool {
 	o := scenario.Options{
 		Set:  append(slices.Clone(set), "hold_peak=true"),
 		Load: q.Load,
-		SLO:  []string{"node.utilization.max <= 70%", "replica.utilization.max <= 70%"},
+		SLO:  []string{"node.utilization.max <= 70%"},
 	}
 	isOnlyCache := slices.Contains(q.features, "hit ratio") &&
 		!slices.Contains(q.features, "bursts") && !slices.Contains(q.features, "rare slow command")
 	if !isOnlyCache {
 		o.SLO = append(o.SLO, "memory.needed <= 80%")
 	}
-	if !run(t, q.text, o).Strategies[0].SLO.IsMet() || !runLonger(t, q, "baseline", set, q.Load).SLO.IsMet() {
+	if !run(t, q.text, o).Strategies[0].SLO.IsMet() || !runLonger(t, q, set, q.Load).SLO.IsMet() {
 		return false
 	}
 	o.Set = append(o.Set, "duration=15s", `event.loss={ at = "2s", do = "crash-host", node = "zone 0" }`)
@@ -244,20 +198,10 @@ func passesByHand(t *testing.T, q *question, set []string) bool {
 // A lenient limit on one workload does not excuse another, all of whose operations fail.
 func TestLimitOnOneWorkloadLoosensNoOther(t *testing.T) {
 	tier.Slow(t)
-	questions := generated(t, "202-202")
-	for _, q := range questions {
-		q.text = strings.Replace(q.text, "slo = [", `slo = ["errors.rate{workload: app} < 50%", `, 1) + `
-workload.bad = { kind = "batch", keys = "b:%d", count = 1000, size = 2, rate = "50/s", split = "none" }`
+	t.Parallel()
+	const bad = `workload.bad = { kind = "batch", keys = "b:%d", count = 999, size = 2, rate = "50/s", split = "none" }`
+	r := reviewed(t, strings.Replace(small, "slo = [", `slo = ["errors.rate{workload: app} < 50%", `, 1)+bad, Options{})
+	if r.Today.Now.Checks.Passed() || r.Plan != nil && r.Plan.Changes() == nil {
+		t.Errorf("today's cluster passes, or the plan %q changes only servers", outline(r.Plan))
 	}
-	forQuestions(t, maxLoads, questions, func(t *testing.T, q *question, r *result.Review) {
-		if !r.Today.Capacity.NoLoadPasses() {
-			t.Errorf("today's cluster passes at %v", r.Today.Capacity.Factor)
-		}
-		for i, o := range r.Options {
-			if o.Checks.Passed() &&
-				runLonger(t, q, o.Strategy, o.Settings.Strings(), q.Load).Workload("bad").Errors.Rate > 0.001 {
-				t.Errorf("option %d passes although a workload fails", i+1)
-			}
-		}
-	})
 }

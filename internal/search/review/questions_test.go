@@ -12,21 +12,22 @@ import (
 	"hotslot/result"
 )
 
-// A question is a generated scenario with the options of its review.
-type question struct {
+// A generatedQuestion is a scenario with the options of its review.
+type generatedQuestion struct {
 	Options
 	text     string
+	set      []string // overrides for the review only
 	features []string
 	p99Limit int // in milliseconds
 }
 
-func (q *question) String() string {
-	return fmt.Sprintf("%s, --load %g --data-growth %g", strings.Join(q.features, ", "), q.Load, q.DataGrowth)
+func (q *generatedQuestion) String() string {
+	return fmt.Sprintf("%s, --load %g --growth %g %s", strings.Join(q.features, ", "), q.Load, q.Growth, q.set)
 }
 
 // generated returns the questions for the range of seeds in $HOTSLOT_SEEDS, such as "100-199", or else
 // in the given one.
-func generated(t *testing.T, seeds string) (all []*question) {
+func generated(t *testing.T, seeds string) (all []*generatedQuestion) {
 	var first, last uint64
 	seeds = cmp.Or(os.Getenv("HOTSLOT_SEEDS"), seeds)
 	if _, err := fmt.Sscanf(seeds, "%d-%d", &first, &last); err != nil {
@@ -41,7 +42,7 @@ func generated(t *testing.T, seeds string) (all []*question) {
 // A generator writes one question.
 type generator struct {
 	*rand.Rand
-	question
+	generatedQuestion
 }
 
 func pick[T any](g *generator, choices ...T) T { return choices[g.IntN(len(choices))] }
@@ -65,11 +66,11 @@ func (g *generator) sometimes(n int, feature, format string, args ...any) {
 
 // generate returns a question about a cluster that may be too large or too small, with the effects that short runs
 // tend to miss. Its nodes are slow, so that there are few operations.
-func generate(seed uint64) *question {
+func generate(seed uint64) *generatedQuestion {
 	const speed = 0.004 // 400 ops/s
 	g := &generator{Rand: rand.New(rand.NewPCG(seed, 63))}
 	g.features = []string{fmt.Sprint(seed)}
-	g.Load, g.DataGrowth = pick(g, 1.0, 1.5, 2), 1
+	g.Load = pick(g, 1.0, 1.5, 2)
 	shards, rate := pick(g, 3, 5, 6, 9), g.between(500, 1400)/g.Load
 	g.add(fmt.Sprintf("%d shards at %.0f ops/s", shards, rate), `duration = "4s"
 cluster.primaries = %d
@@ -127,36 +128,35 @@ workload.second = { part_of = "app", share = "%.0f%%", keys = "{second}:%%d" }`,
 		`mix = { eval = 1 }, script = ["get"], script_time = "%.0fus", rate = "%.2f/s" }`,
 		speed*g.between(50e3, 250e3), g.between(0.1, 0.8))
 	g.add("", `slo = [%s]`, limits)
-	return &g.question
+	switch seed % 3 {
+	case 1:
+		g.Growth, g.Months = g.between(0.02, 0.08), pick(g, 6, 12)
+	case 2:
+		g.set = []string{"prices.surge_hours=6"}
+	}
+	return &g.generatedQuestion
 }
 
 // imported returns a question about the scenario that an import of a real cluster writes, with more data than its
 // workloads explain.
-func imported(t *testing.T) *question {
+func imported(t *testing.T) *generatedQuestion {
 	text, err := os.ReadFile("testdata/imported.toml")
 	if err != nil {
 		t.Fatal(err)
 	}
 	// On slower nodes, the runs at the maximum load have fewer operations.
 	slower := strings.Replace(string(text), "[node.costs]", "[node.costs]\nspeed = 0.3", 1)
-	return &question{Options: Options{Load: 2, DataGrowth: 1}, text: slower, features: []string{"imported"}}
+	return &generatedQuestion{Options: Options{Load: 2}, text: slower, features: []string{"imported"}}
 }
 
-// forQuestions reviews the questions with the given extras, and calls check for each.
-func forQuestions(t *testing.T, with extras, questions []*question, check func(*testing.T, *question, *result.Review)) {
-	for _, q := range questions {
+// forQuestions reviews the questions, and calls check for each.
+func forQuestions(t *testing.T, all []*generatedQuestion, check func(*testing.T, *generatedQuestion, *result.Review)) {
+	for _, q := range all {
 		t.Run(q.features[0], func(t *testing.T) {
 			t.Parallel()
-			q.Jobs = 1 // Other tests use the other cores.
-			r, err := runWith(t, with, parse(t, q.text), q.Options)
-			if err != nil {
-				t.Fatalf("%v\n%s", err, q.text)
-			}
-			t.Logf("%v: %s after %d runs: %q", q, r.Verdict, r.Runs, r.Options[0].Settings)
+			r := reviewed(t, q.text, q.Options, q.set...)
+			t.Logf("%v: %s after %d runs: %s", q, r.Verdict, r.Runs, outline(r.Plan))
 			check(t, q, r)
-			if t.Failed() {
-				t.Log(q.text, audit(t, r))
-			}
 		})
 	}
 }

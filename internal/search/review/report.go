@@ -2,329 +2,299 @@ package review
 
 import (
 	"cmp"
+	"context"
 	"fmt"
+	"math"
 	"slices"
-	"strings"
 
+	"hotslot/internal/metric"
 	"hotslot/internal/run/experiment"
-	"hotslot/internal/run/lab"
 	"hotslot/internal/run/ranking"
 	"hotslot/internal/scenario"
 	"hotslot/internal/search/capacity"
+	"hotslot/internal/search/transition"
 	"hotslot/result"
 )
 
-// leader returns the answer or, if there is none, the cheapest of those that have come furthest. It returns
-// nil if no option has a run.
-func (r *reviewer) leader() *option {
-	all := r.simulated()
-	if r.answer != nil || len(all) == 0 {
-		return r.answer
-	}
-	return slices.MinFunc(all, func(a, b *option) int {
-		isAtWork := func(o *option) bool { return o.isAdmitted && !o.hasMissed() }
-		return cmp.Or(ranking.TrueFirst(isAtWork(a), isAtWork(b)),
-			ranking.TrueFirst(!a.isFixed, !b.isFixed), cmp.Compare(b.stage, a.stage))
-	})
+// findings holds what a review has learned besides its cells and its plan.
+type findings struct {
+	limit, breakdown *int                   // months; see [result.TodaysCluster]
+	failures         map[duty]*result.Check // the worst of each duty that has been tested
+	unfixed          []*result.Check        // for each fix, the failure that needs it
+	closest          *cell                  // see [result.Review.Closest]
+	steps            []*result.Transition   // for each stage of the plan
+	alternatives     []alternative
+	assumptions      []assumption
 }
 
-// simulated returns the possible answers that have a run at the peak, in their order.
-func (r *reviewer) simulated() []*option {
-	all := slices.DeleteFunc(
-		slices.Clone(r.options),
-		func(o *option) bool { return o.healthy == nil || !o.canBeAnswer() || o.dropsWork },
-	)
-	slices.SortStableFunc(all, r.compare)
+// orderSteps finds the steps that lead to each stage of the plan, under the demand at that time.
+func (r *reviewer) orderSteps(ctx context.Context) error {
+	if r.plan == nil {
+		return nil
+	}
+	before, hasSample := duty{r.today, now}, false
+	for _, s := range r.plan.stages {
+		demand := before.Demand
+		if !covers(s.Demand, demand) { // A smaller cluster waits until demand has fallen.
+			demand = s.Demand
+		}
+		variant := func(d design) scenario.Variant {
+			set := r.patch(d, demand).Set("load", d.settings.Load*demand.Load)
+			return scenario.Variant{Base: d.strategy, Patch: set}
+		}
+		t, err := transition.Plan(ctx, r.lab, transition.Request{
+			Scenario:      r.scenario,
+			Today:         variant(before.design),
+			Target:        variant(s.design),
+			WithoutSample: hasSample, // Clients notice much the same in each resharding.
+			Changes:       r.changesOf(s.design),
+			Limits:        r.limits.byName(),
+		})
+		if err != nil {
+			return err
+		}
+		r.steps = append(r.steps, t)
+		before, hasSample = s.duty, hasSample || t.Runs() != nil
+	}
+	return nil
+}
+
+// byName returns the amounts in u that are not 0.
+func (u usage) byName() map[result.NodeResource]float64 {
+	all := map[result.NodeResource]float64{}
+	for i, resource := range result.NodeResources {
+		if u[i] > 0 {
+			all[resource] = u[i]
+		}
+	}
 	return all
 }
 
-// listed returns the options that the report shows, with a role each, starting with the leader. An option is repeated
-// for each further role.
-func (r *reviewer) listed() []alternative {
-	leader := r.leader()
-	all := []alternative{{leader, result.AnswerRole}, {r.unchanged, result.UnchangedRole}}
-	if r.answer != nil && leader.smaller != nil && leader.smaller.hasMissed() {
-		all = append(all, alternative{leader.smaller, result.SmallerRole})
-	}
-	if r.answer != nil && leader.parent != nil && len(leader.parent.allChanges()) < len(leader.allChanges()) {
-		all = append(all, alternative{leader.parent, result.ParentRole})
-	}
-	if r.answer != nil {
-		all = append(all, alternative{r.nearMiss(), result.NearMissRole})
-	}
-	return slices.DeleteFunc(append(all, r.alternatives...), func(a alternative) bool {
-		return a.option == nil || a.healthy == nil
-	})
+// A describer converts cells for the report. Each is converted once, and is named after its first role.
+type describer struct {
+	*reviewer
+	described map[*cell]*result.Cell
 }
 
-// nearMiss returns an option that shows why the answer needs its machine, or nil. Of the options with the same approach
-// on cheaper machines that pass in normal operation but miss a later test, it is the one with the highest node price.
-func (r *reviewer) nearMiss() (best *option) {
-	a := r.answer
-	price := func(o *option) float64 { return o.settings.Billing.Node.Amount }
-	for _, o := range r.simulated() {
-		isAlike := o.isSameApproach(a) && !o.isPinned && !o.isFixed && price(o) < price(a)
-		if !isAlike || !o.hasMissed() || !o.healthy[0].SLO.IsMet() {
-			continue
-		}
-		lacksFix := o.checks().Deciding().Failure != nil && len(o.fixes) < len(a.fixes)
-		if !lacksFix && (best == nil || price(o) > price(best)) {
-			best = o
-		}
-	}
-	return best
-}
-
-// report returns the results so far.
-func (r *reviewer) report() (*result.Review, error) {
-	leader := cmp.Or(r.leader(), r.unchanged)
-	q := r.query(leader, capacity.Confirmed)
+// finishReport completes r.out with the results so far.
+func (r *reviewer) finishReport() error {
+	out, d := r.out, describer{r, map[*cell]*result.Cell{}}
+	q := r.query(r.today, now, capacity.Confirmed)
 	q.Kill = result.BusiestPrimary
 	target, err := r.searcher.Target(q)
 	if err != nil {
-		return nil, err
+		return err
 	}
-	out := &result.Review{
-		Schema:      result.ReviewSchema,
-		Provider:    r.settings.Provider(),
-		Currency:    r.settings.Billing.Currency(),
-		Workloads:   describeWorkloads(r.settings),
-		ExtraData:   r.settings.Cluster.ExtraData,
-		Today:       r.describe(r.today, "today"),
-		Situations:  r.situations,
-		TodayAtBest: r.todayAtBest,
-		Transition:  r.transition,
-		IdealClient: needsIdealClient(leader.settings),
-		EventsOff:   lab.EventsOff(r.settings) != nil,
-		Runs:        r.lab.Runs,
-		Target: result.ReviewTarget{
-			Target:     target,
-			Load:       r.Load,
-			DataGrowth: r.DataGrowth,
-			MaxCPU:     r.headroom.CPU,
-			Margin:     lab.Margin,
-			Growth:     r.Growth,
-			Months:     r.Months,
-			Budget:     r.Budget,
-		},
+	out.Schema, out.Target, out.Limits = result.ReviewSchema, target, r.limits.byName()
+	out.Scenario, out.Model = experiment.Describe(r.scenario, r.settings)
+	out.Provider, out.Currency = r.settings.Provider(), r.settings.Billing.Currency()
+	out.Forecast, out.Phases, out.Budget, out.Runs = r.forecast, r.phases, r.Budget, r.lab.Runs
+	out.Headroom = r.Headroom
+	if len(r.scenario.Declared) > 1 {
+		out.Strategy = r.Strategy
 	}
-	if version, ok := r.scenario.Written(r.Strategy, "cluster.version"); ok {
-		out.Release = version.Value
-	}
-	if timeout, path := leader.settings.FailureTimeout(); path != "" {
-		if _, isStated := leader.scenario.Written(leader.strategy, path); !isStated {
-			out.AssumedDetection = timeout.Seconds()
+	out.IsOutOfOperations = out.IsOutOfOperations || r.lab.Skipped > 0
+	out.Today.Now = d.cell(r.find(r.today, now), "today")
+	last := r.today
+	if r.plan != nil {
+		out.Plan = new(d.plan(r.plan, "plan"))
+		last = r.plan.stages[len(r.plan.stages)-1].design
+		for i, s := range r.plan.stages {
+			described := &out.Plan.Stages[i]
+			described.Failure = named(r.failures[s.duty], described.Cell.Name)
+			described.Trend = r.trend(s)
+			if i < len(r.steps) {
+				described.Steps = r.steps[i]
+			}
 		}
 	}
-	if b := &r.settings.Billing; b.SurgeHours > 0 {
-		out.Target.UsualLoad = b.UsualLoad
-	}
-	out.Scenario, out.Model = experiment.Describe(r.scenario, r.settings)
-	if t := leader.settings.Node.Hardware; t != nil {
+	if t := r.scenario.Catalog.Find(cmp.Or(last.machine.nodeType, last.settings.Node.Type)); t != nil {
 		out.Retirement = t.Retirement
 	}
-	for _, p := range phases()[r.phase:] {
-		out.Unfinished = append(out.Unfinished, p.name)
+	d.describeToday()
+	out.Closest = d.cell(r.closest, "closest")
+	for i, fix := range r.fixes {
+		described := result.Fix{Change: fix.Change, Without: named(r.unfixed[i], "without "+fix.Name)}
+		if scenario.Takes(fix.Set[0].Path) == result.TakesClient {
+			described.Library = r.settings.LibraryName()
+		}
+		out.Fixes = append(out.Fixes, described)
 	}
-	for _, a := range r.assumptions() {
-		a.Check = r.varied[a.Name]
-		out.Assumptions = append(out.Assumptions, a.Assumption)
+	for _, a := range r.alternatives {
+		name := string(a.kind)
+		if a.kind == result.StrategyPlan {
+			name = "with " + a.peak().strategy
+		}
+		out.Alternatives = append(out.Alternatives,
+			result.Alternative{Kind: a.kind, Plan: d.plan(a.plan, name), TradeOffs: r.tradeOffs(a.peak())})
 	}
-	r.addOptions(out)
-	out.Verdict = verdictOf(out)
-	if r.lab.Skipped > 0 { // Runs that could not have changed the verdict are reported too.
-		out.IsOutOfOperations = true
+	for _, declared := range r.scenario.Declared {
+		isListed := func(a alternative) bool { return a.peak().strategy == declared.Name }
+		if declared.Name != r.Strategy && declared.Name != last.strategy &&
+			!slices.ContainsFunc(r.alternatives, isListed) {
+			out.LeftOut = append(out.LeftOut, declared.Name)
+		}
+	}
+	for _, a := range r.assumptions {
+		name := "worse " + a.Name
+		out.Assumptions = append(
+			out.Assumptions,
+			result.Sensitivity{
+				Assumption: a.Assumption,
+				Cell:       d.cell(a.cell, name),
+				Needed:     d.cell(a.needed, name+" resized"),
+			},
+		)
 	}
 	if runs := plainRuns(out); runs != nil {
-		if out.Text, err = r.scenario.Export(runs...); err != nil {
-			return nil, err
-		}
+		out.Text, err = r.scenario.Export(runs...)
 	}
-	return out, nil
+	return err
 }
 
-// addOptions adds the listed options to out, and those for which the budget was too small.
-func (r *reviewer) addOptions(out *result.Review) {
-	var rows []*option
-	roles := map[*option][]result.OptionRole{}
-	for _, a := range r.listed() {
-		i := slices.IndexFunc(
-			rows,
-			func(row *option) bool { return a.isSame(row) && a.ignoresMaxCPU == row.ignoresMaxCPU },
-		)
-		if i < 0 {
-			i, rows = len(rows), append(rows, a.option)
+func (d describer) describeToday() {
+	today, peak := &d.out.Today, peakOf(d.phases)
+	today.AtPeak = d.cell(d.find(d.today, peak), "unchanged")
+	today.Failure = named(d.failures[duty{d.today, now}], "today")
+	deadline := func(month *int) *result.Deadline {
+		if month == nil {
+			return nil
 		}
-		if a.role != "" {
-			roles[rows[i]] = append(roles[rows[i]], a.role)
+		in := func(month int) *result.Cell {
+			return d.cell(d.find(d.today, d.inMonth(month)), fmt.Sprint("unchanged month ", month))
 		}
+		out := &result.Deadline{Month: *month, At: in(*month)}
+		if *month > 0 {
+			out.Before = in(*month - 1)
+		}
+		return out
 	}
-	slices.SortStableFunc(rows[min(1, len(rows)):], func(a, b *option) int { return cmp.Compare(a.cost(), b.cost()) })
-	explanations := []result.OptionRole{
-		result.AnswerRole, result.UnchangedRole, result.SmallerRole, result.ParentRole,
-		result.NearMissRole,
+	today.Limit, today.Breakdown = deadline(d.limit), deadline(d.breakdown)
+	if c := today.MaxLoad; c != nil {
+		c.Runs, c.LimitRuns = result.Prefixed("today", c.Runs), result.Prefixed("today", c.LimitRuns)
 	}
-	alternatives := 0
-	for _, o := range rows {
-		name, number := "", 0
-		if own := roles[o]; own != nil && slices.Contains(explanations, own[0]) {
-			name = string(own[0])
-		} else {
-			alternatives++
-			name, number = fmt.Sprint("option-", alternatives), alternatives
-		}
-		described := r.describe(o, name)
-		described.Roles, described.Number = roles[o], number
-		out.Options = append(out.Options, described)
-	}
-	for _, o := range slices.SortedStableFunc(slices.Values(r.options), r.compare) {
-		if len(o.checks()) > 0 {
-			out.Tried++
-		}
-		mayBeBetter := o.canBeAnswer() && !o.dropsWork && (r.answer == nil || r.compare(o, r.answer) < 0)
-		if mayBeBetter && !o.hasMissed() && !r.isThrottled(o) && !slices.Contains(rows, o) {
-			skipped := r.describe(o, "")
-			skipped.Checks = nil
-			out.NotTested = append(out.NotTested, skipped)
-		}
-		out.IsOutOfOperations = out.IsOutOfOperations || o.isTooLarge && (mayBeBetter || o == r.answer)
+	if today.Now != nil {
+		today.Trend = d.trend(stage{duty: duty{d.today, peak}, last: len(d.phases) - 1})
 	}
 }
 
-// verdictOf returns the verdict of a review whose options are known.
-func verdictOf(r *result.Review) result.Verdict {
-	switch {
-	case len(r.Options) == 0:
-		return result.Inconclusive
-	case r.Options[0].Verdict == result.Pass && !r.IsOverBudget():
-		return result.Pass
-	case r.Unfinished != nil || r.IsOutOfOperations || len(r.NotTested) > 0:
-		return result.Inconclusive
+// named returns a copy of c, which may be nil, whose run has a name that starts with the given words.
+func named(c *result.Check, words string) *result.Check {
+	if c == nil {
+		return nil
 	}
-	return result.Fail
+	return result.Checks{c}.Named(words)[0]
 }
 
-// describe converts an option for the report. The names of its runs start with the given one.
-func (r *reviewer) describe(o *option, name string) result.Option {
-	cluster, node := &o.settings.Cluster, &o.settings.Node
-	out := result.Option{
-		Name:           name,
-		Strategy:       o.strategy,
-		Settings:       o.overrides,
-		NodeType:       node.Type,
-		Shards:         cluster.Primaries,
-		Replicas:       cluster.Replicas.Max(),
-		FewestReplicas: slices.Min(append([]int{cluster.Replicas.Max()}, cluster.Replicas...)),
-		NeedsQuorum:    cluster.Kind == scenario.KindCluster,
-		Checks:         o.checks().Named(name),
-		TradeOffs:      r.tradeOffs(o),
-		SlotRanges:     o.slotRanges,
+// cell converts c. It returns nil if c is nil or has no plain run.
+func (d describer) cell(c *cell, name string) *result.Cell {
+	if c == nil || !c.isPlain() || d.described[c] != nil {
+		return d.described[c]
 	}
-	if node.Type == "" {
-		out.Cores, out.PodMemory = node.CPULimit, node.MemoryLimit
+	loaded, _ := d.load(c.strategy, d.patch(c.design, c.Demand)) // Its runs have loaded it.
+	s, run := &loaded.Strategies[0].Settings, c.checks[0]
+	out := &result.Cell{
+		Design:          s.Design(),
+		Demand:          c.Demand,
+		Use:             c.meaningfulUse().byName(),
+		RejectsWrites:   c.rejectsWrites(),
+		TransferPerHour: c.transferPerHour(),
+		Checks:          c.checks.Named(name),
 	}
-	for _, c := range slices.Concat(o.allChanges(), o.layout) {
-		if c.Name != addSentinel || cluster.Kind == scenario.KindSentinel { // A move to a cluster replaces it.
-			out.Changes = append(out.Changes, c.Change)
+	out.Name = out.Checks[0].Run.Name
+	for i := range s.Workloads {
+		if w := &s.Workloads[i]; w.IsClosedLoop() {
+			out.Rate = run.Throughput
+			break
+		} else if w.Every.IsZero() {
+			out.Rate += float64((s.PeakRate(w) + w.ReadRate) * c.Load)
 		}
 	}
-	if o.hasMissed() || o.stage == tested {
-		out.Verdict = o.checks().Deciding().SLO.Verdict
+	hitRate := ranking.Measure(run.Strategy, result.MetricKey{ID: metric.HitRate})
+	if c.use[memory] > 1 && !out.RejectsWrites && hitRate > 0 {
+		out.HitRate = hitRate
 	}
-	if o.capacity != nil {
-		out.Capacity, out.EstimatedMaxLoad = new(*o.capacity), o.estimatedLoad
-		out.Capacity.Runs = result.Prefixed(name, o.capacity.Runs)
-		out.Capacity.LimitRuns = result.Prefixed(name, o.capacity.LimitRuns)
-		out.Bottleneck = bottleneck(o.capacity.Limit.Strategy)
-	}
+	d.described[c] = out
 	return out
 }
 
-// bottleneck returns the resource that the traffic exhausts in a run, or "" if there is none or s is nil.
-func bottleneck(s *result.Strategy) result.NodeResource {
-	const exhausted = 0.9
-	if s == nil {
-		return ""
+// plan converts p, whose cells get names that start with the given words.
+func (d describer) plan(p *plan, name string) (out result.Plan) {
+	months := make([]float64, d.phases[len(d.phases)-1].Month+1)
+	for i, s := range p.stages {
+		cellName := name
+		if len(p.stages) > 1 {
+			cellName = fmt.Sprint(name, " ", i+1)
+		}
+		described := result.Stage{First: s.first, Last: s.last, Cell: d.cell(d.find(s.design, s.Demand), cellName)}
+		for _, phase := range d.phases[s.first : s.last+1] {
+			bill := described.Cell.Bill(phase)
+			described.Cost = described.Cost.Plus(bill)
+			months[phase.Month] += bill.Total()
+		}
+		for _, c := range slices.Concat(s.changes, s.layoutChanges()) {
+			if c.Action != "" && !slices.Contains(out.Changes(), c.Change) {
+				described.Changes = append(described.Changes, c.Change)
+			}
+		}
+		out.Stages = append(out.Stages, described)
+		out.Cost = out.Cost.Plus(described.Cost)
 	}
-	var cpu, bandwidth float64
-	for _, n := range s.Nodes {
-		cpu = max(cpu, n.Utilization, n.Quota, n.Cores)
-		bandwidth = max(bandwidth, n.NIC, n.BaselineLoad)
-	}
-	switch {
-	case max(cpu, bandwidth) < exhausted:
-		return ""
-	case bandwidth > cpu:
-		return result.BandwidthResource
-	}
-	return result.CPUResource
+	out.HighestMonth = math.Round(slices.Max(months))
+	return out
 }
 
-// describeWorkloads converts the workloads of s for the report.
-func describeWorkloads(s *scenario.Settings) (all []result.ReviewWorkload) {
-	for _, w := range s.Workloads {
-		out := result.ReviewWorkload{
-			Name:     w.Name,
-			Kind:     string(w.Kind),
-			Purpose:  string(w.Purpose),
-			PartOf:   w.PartOf,
-			Workers:  w.Workers,
-			Mix:      map[string]float64{},
-			DataSize: s.DataSize(&w),
-		}
-		out.Keys, _ = stored(w)
-		if !w.IsClosedLoop() {
-			out.Rate = s.PeakRate(&w) + w.ReadRate
-		}
-		if len(w.ValueSizes) == 0 && w.Recording == nil && w.Kind.Accepts("value_size") {
-			out.ValueSize = w.ValueSize
-		}
-		for _, c := range w.Mix {
-			out.Mix[c.Command] = c.Share
-		}
-		if sent := w.Sent(); len(sent) == 1 {
-			out.Mix = map[string]float64{strings.ToLower(sent[0].String()): 1}
-		}
-		all = append(all, out)
-	}
-	return all
+// describePlan converts a plan that may not be the last.
+func (r *reviewer) describePlan(p *plan) result.Plan {
+	return describer{r, map[*cell]*result.Cell{}}.plan(p, "plan")
 }
 
-// tradeOffs returns what the plain run of o shows it to give up, apart from its size and the length of its run.
-func (r *reviewer) tradeOffs(o *option) []result.TradeOff {
-	run, baseline := o.healthy.Find(result.NormalRun), r.unchanged.healthy.Find(result.NormalRun)
-	if run == nil || baseline == nil || o == r.today {
+// tradeOffs returns what the run of a stage gives up against that of the plan, apart from its servers. It returns nil
+// if the two have the same approach.
+func (r *reviewer) tradeOffs(s *stage) []result.TradeOff {
+	own := r.plan.peak()
+	if s.approach == own.approach {
 		return nil
 	}
-	assessed := *run.Strategy
-	ranking.NewBaseline(new(*baseline.Strategy)).Assess(&assessed)
-	shownElsewhere := []result.TradeOffKind{
-		result.Machines, result.Memory, result.MoreHardware, result.IOThreads,
+	assessed := assess(r.find(s.design, s.Demand), r.find(own.design, own.Demand))
+	shown := []result.TradeOffKind{
+		result.Machines,
+		result.Memory,
+		result.MoreHardware,
+		result.IOThreads,
+		result.OtherVersion,
 	}
-	if o.has(toValkey) {
-		shownElsewhere = append(shownElsewhere, result.OtherVersion)
-	}
-	return slices.DeleteFunc(
-		assessed.TradeOffs,
-		func(t result.TradeOff) bool { return slices.Contains(shownElsewhere, t.Kind) },
-	)
+	return slices.DeleteFunc(assessed.TradeOffs, func(t result.TradeOff) bool { return slices.Contains(shown, t.Kind) })
 }
 
-// plainRuns returns the runs behind the numbers of a review.
+// assess returns the outcome of c in normal operation, with its trade-offs against a baseline.
+func assess(c, baseline *cell) *result.Strategy {
+	assessed := *c.checks[0].Strategy
+	ranking.NewBaseline(new(*baseline.checks[0].Strategy)).Assess(&assessed)
+	return &assessed
+}
+
+// plainRuns returns the runs behind the numbers of a review, each once.
 func plainRuns(r *result.Review) (runs []result.PlainRun) {
-	for _, o := range append([]result.Option{r.Today}, r.Options...) {
-		runs = append(runs, o.Checks.Runs()...)
-		if c := o.Capacity; c != nil {
-			runs = slices.Concat(runs, c.Runs, c.LimitRuns)
+	checks := result.Checks{r.Today.Failure}
+	for _, c := range r.Cells() {
+		checks = append(checks, c.Checks...)
+	}
+	for _, fix := range r.Fixes {
+		checks = append(checks, fix.Without)
+	}
+	var others []result.PlainRun
+	if c := r.Today.MaxLoad; c != nil {
+		others = slices.Concat(c.Runs, c.LimitRuns)
+	}
+	for _, s := range cmp.Or(r.Plan, new(result.Plan)).Stages {
+		checks, others = append(checks, s.Failure), append(others, s.Steps.Runs()...)
+	}
+	checks = slices.DeleteFunc(checks, func(c *result.Check) bool { return c == nil })
+	for _, run := range append(checks.Runs(), others...) {
+		if !slices.ContainsFunc(runs, func(other result.PlainRun) bool { return other.Name == run.Name }) {
+			runs = append(runs, run)
 		}
 	}
-	for _, a := range r.Assumptions {
-		if a.Check != nil {
-			runs = append(runs, a.Check.Run)
-		}
-	}
-	if r.TodayAtBest != nil {
-		runs = append(runs, r.TodayAtBest.Run)
-	}
-	return append(runs, r.Transition.Runs()...)
+	return runs
 }

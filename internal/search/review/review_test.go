@@ -1,19 +1,23 @@
 package review
 
 import (
-	"bytes"
+	"cmp"
 	"context"
 	"errors"
+	"fmt"
+	"math"
+	"os"
+	"slices"
 	"strings"
 	"sync/atomic"
 	"testing"
-	"time"
 
 	"hotslot/internal/run/lab"
 	"hotslot/internal/scenario"
+	"hotslot/internal/search/capacity"
+	"hotslot/internal/testutil/golden"
 	"hotslot/internal/testutil/tier"
-	"hotslot/reports/page"
-	"hotslot/reports/reviewdoc"
+	"hotslot/reports/plots"
 	"hotslot/result"
 )
 
@@ -25,8 +29,9 @@ warmup = "200ms"
 cluster = { primaries = 3, replicas = 1, zones = 3, node_timeout = "1s" }
 node.costs = { profile = "round-100k", speed = 0.01 }
 prices.machine = "$100/month"
-slo = ["p99 < 100ms", "recovery_time < 12s"]
+slo = ["p99 < 100ms", "recovery_time < 8s"]
 network.latency = "100us"
+client.processes = 10
 workload.app = { kind = "keys", keys = "app:%d", count = 5000, rate = "600/s", popularity = "uniform",
 	value_size = 100, mix = { get = 1 } }
 `
@@ -40,310 +45,459 @@ func parse(t *testing.T, text string, overrides ...string) *scenario.Scenario {
 	return s
 }
 
-func review(t *testing.T, o Options, overrides ...string) (*result.Review, error) {
-	return Run(t.Context(), parse(t, small, overrides...), o)
+// reviewed returns the review of a scenario, after checking that its figures agree.
+func reviewed(t *testing.T, text string, o Options, set ...string) *result.Review {
+	t.Helper()
+	o.Jobs = 1 // Other tests use the other cores.
+	r, err := Run(t.Context(), parse(t, text, set...), o)
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() {
+		if t.Failed() {
+			t.Log(text, markdown(t, r))
+		}
+	})
+	audit(t, r)
+	return r
 }
 
-// additions holds what some cases of TestRun add to small.
-var additions = map[string]string{
-	"own strategy":                 "strategy = { today = {}, faster = { node.costs.speed = 0.02 } }",
-	"own strategy that costs more": "strategy = { today = {}, replicated = { cluster.replicas = 2 } }",
-	"seventh strategy": "strategy = { today = {}, a = {}, b = {}, c = {}, d = {}, e = {}, f = {}, " +
-		"faster = { node.costs.speed = 0.02 }, later = { load = 2 }, earlier.workload.app.count = 1500 }",
-	"strategy that misses": "strategy = { today = {}, slower = { node.costs.speed = 0.005 } }",
-	"few large keys that grow": `workload.b = { kind = "keys", keys = "b:%d", count = 800, rate = "90/s",
-	value_size = "1MB", mix = { exists = 1 } }`,
-	"large tenant": `workload.acme = { part_of = "app", share = "25%", keys = "{acme}:%d" }`,
-	"hourly job":   `workload.b = { kind = "burst", keys = "b:%d", count = 9, size = 9, from = "10m", every = "1h" }`,
-	"too few consumers": `client = { timeout = "1s", refresh_interval = "500ms" }
-workload.jobs = { preset = "sidekiq", rate = "39/s", consumers = 20, processing_time = "500ms" }`,
-	"consumers that hang": `workload.jobs = { preset = "sidekiq", rate = "9/s", consumers = 4,
-	processing_time = "0.1s" }`,
-	"one default size": `workload.b = { kind = "keys", keys = "b:%d", count = 900, rate = "90/s" }`,
-	"split counter":    `workload.hot = { kind = "counter", key = "views", rate = "1500/s", shards = 16 }`,
-	"hot key": `workload.hot = { kind = "keys", keys = ["board"], rate = "620/s", mix = { eval = 1 },
-	script = ["get", "set"], script_time = "10us" }`,
+// outline returns the stages of a plan, such as "5+1 of large, 6+1 of large from 4". A stage is given by its shards and
+// replicas, any other choices, the names of its changes, and its first phase.
+func outline(p *result.Plan) string {
+	var stages []string
+	for _, s := range cmp.Or(p, new(result.Plan)).Stages {
+		d := &s.Cell.Design
+		words := fmt.Sprintf("%d+%d", d.Shards, d.Replicas)
+		add := func(applies bool, format string, value any) {
+			if applies {
+				words += fmt.Sprintf(format, value)
+			}
+		}
+		add(d.Machine() != "", " of %s", d.Machine())
+		add(d.IOThreads > 1, " with %d threads", d.IOThreads)
+		add(d.Balance != "", " by %s", d.Balance)
+		for _, c := range s.Changes {
+			add(true, " %s", c.Name)
+		}
+		add(s.First > 0, " from %d", s.First+1)
+		stages = append(stages, words)
+	}
+	return strings.Join(stages, ", ")
 }
 
-// extrasOf holds the extras that some cases of TestRun have.
-var extrasOf = map[string]extras{
-	"sufficient":                      allExtras,
-	"growth":                          allExtras,
-	"too few operations":              allExtras,
-	"sale":                            maxLoads,
-	"large tenant":                    steps,
-	"hot key":                         allExtras,
-	"one default size":                assumptions,
-	"data growth":                     assumptions,
-	"pods":                            allExtras,
-	"single server that is too small": allExtras,
-	"bandwidth":                       maxLoads,
-	"impossible SLO":                  allExtras,
+// alternativeOf returns the first alternative of a kind, or nil.
+func alternativeOf(r *result.Review, kind result.AlternativeKind) *result.Plan {
+	if i := slices.IndexFunc(r.Alternatives, func(a result.Alternative) bool { return a.Kind == kind }); i >= 0 {
+		return &r.Alternatives[i].Plan
+	}
+	return nil
 }
 
-func TestRun(t *testing.T) {
-	const pass, fail = result.Pass, result.Fail
-	sameZone := []string{"client.zones=[0, 1, 2]", `prices.cross_zone_transfer="$1/GB"`, "workload.app.value_size=9000"}
-	for _, test := range []struct {
-		name    string
-		options Options
-		set     []string
-		verdict result.Verdict
-		want    []string
-	}{
-		{"sufficient", Options{}, nil, pass, []string{"Keep today's 3 shards", "$600 per month", "fails at the peak",
-			"| zone 2 |", "We assumed clients that time out", "recovery_time < 12s"}},
-		// 2,400 ops/s need four shards at 70% CPU, but one zone would hold half of those.
-		{"growth", Options{Load: 4}, nil, pass,
-			[]string{"Use 5 shards", "$1,000 per month, $400 (67%) more", "has too little headroom",
-				"With 3 shards, CPU is at 8", "With 4, one zone",
-				"Without the CPU limit, passes", "CPU runs out first"}},
-		{"no limit on CPU", Options{Load: 4, MaxCPU: 1}, nil, pass,
-			[]string{"Keep today's", "| CPU, busiest node | 80% |"}},
-		{"too few operations", Options{Load: 4, Options: lab.Options{Operations: 30e3}}, nil, result.Inconclusive,
-			[]string{"No option has passed every test", "--max-operations"}},
-		// Three shards handle almost 5 times the load, which is 2.3 months of growth from the peak. Five handle
-		// 5,000 ops/s, which is 2.08 times the peak, or 7.7 months.
-		{"sale", Options{Load: 4, Growth: 0.1}, []string{"prices.surge_hours=73"}, pass,
-			[]string{"73 hours of the peak, that month costs about $640",
-				"for 2 months at 10%", "for 7 months at 10%"}},
-		{"daily curve", Options{}, []string{"duration=24h", `workload.app.steps=[{ at = "7h", rate = "3k/s" }]`}, pass,
-			[]string{"Use 5 shards"}},
-		{"own strategy", Options{Load: 4}, nil, pass, []string{"Apply the strategy faster"}},
-		{"seventh strategy", Options{Load: 4}, nil, pass, []string{"Apply the strategy faster", "later and earlier."}},
-		{"strategy that misses", Options{}, []string{`slo=["p50 < 2ms", "recovery_time < 12s"]`}, pass,
-			[]string{"Keep today's", "| slower |", "ms (limit 2 ms)"}},
-		{"own strategy that costs more", Options{}, nil, pass, []string{"Keep today's", "| replicated | $900"}},
-		{"explicit slots", Options{Load: 4}, []string{`cluster.slots=["0-4999", "5000-9999", "10000-16383"]`}, pass,
-			[]string{"Reassign the hash slots, and use 5 shards with 1 replica each."}},
-		{"uneven slots", Options{Load: 2}, []string{`cluster.slots=["0-999", "1000-1999", "2000-16383"]`}, pass,
-			[]string{"Reassign the hash slots, and use 3 shards with 1 replica each."}},
-		{"large tenant", Options{Load: 4}, nil, pass,
-			[]string{"Give {acme} a shard", "and use 5 shards with 1 replica each"}},
-		{"cache", Options{}, append(sameZone, "workload.app.purpose=cache"), pass,
-			[]string{"Read app from a node in the client's zone, and use 3 shards with 2 replicas each"}},
-		{"unknown purpose", Options{}, sameZone, pass, []string{"Keep today's"}},
-		{"I/O threads", Options{Load: 8},
-			[]string{"node.costs.profile=network", "cluster.version=valkey-8.0", "cluster.cores=4"}, pass,
-			[]string{"I/O threads, and use"}},
-		{"hourly job", Options{}, nil, pass, []string{"Keep today's"}},
-		{"client with long retries", Options{}, []string{"client.library=go-redis", "slo=p99 < 100ms"},
-			pass, nil},
-		{"client fix", Options{}, []string{"client.library=lettuce"}, pass,
-			[]string{"Use 3 shards", "Without this change, service", "but not a failure", "(limit 12 s)"}},
-		{"consumers that hang", Options{}, []string{"client.library=lettuce"}, pass,
-			[]string{"lose connections to failed nodes"}},
-		{"too few consumers", Options{}, nil, pass,
-			[]string{"Run 28 consumers for jobs instead of 20", "The backlog of jobs"}},
-		{"hot key", Options{Load: 1.25}, nil, fail,
-			[]string{"The hot key board", "Without the CPU limit, passes"}},
-		{"split counter", Options{Load: 2}, nil, pass, nil},
-		{"one default size", Options{}, nil, pass, []string{"4 times as large in b", "spread over all zones"}},
-		{"over budget", Options{Load: 4, Budget: 300}, nil, fail,
-			[]string{"Nothing that passes fits the budget of $300"}},
-		{"no redundancy", Options{}, []string{"cluster.replicas=0", "cluster.zones=0"}, pass,
-			[]string{"Spread the nodes across 3 availability zones, and use 3 shards with 1 replica each."}},
-		{"one zone", Options{}, []string{"cluster.zones=0"}, pass, []string{"across 3 availability zones.**"}},
-		{"no failover", Options{}, []string{"cluster.kind=client-sharded", "cluster.replicas=0"}, pass,
-			[]string{"Move to cluster mode", "(limit 12 s)"}},
-		{"shared machines", Options{Load: 6}, []string{"cluster.machines=3"}, pass,
-			[]string{"$600 per month, $300 (100%) more"}},
-		{"threshold with a window", Options{},
-			[]string{`workload.app.steps=[{ at = "2s", rate = "2400/s" }]`,
-				`slo=["p99 < 100ms", "recovery_time < 12s", "p99 from 1s to 2s < 1s"]`},
-			pass, []string{"Use 5 shards"}},
-		{"sessions that are evicted", Options{},
-			[]string{"workload.app.purpose=session-store", "node.maxmemory=300kB", "node.maxmemory_policy=allkeys-lru"},
-			pass, []string{"Memory is at", "(limit 80%)."}},
-		{"too large", Options{}, []string{"cluster.primaries=9", "cluster.replicas=2"}, pass,
-			[]string{"Use 3 shards with 1 replica each.", "saves $2,100 (78%)"}},
-		{"data growth", Options{DataGrowth: 3}, []string{"node.maxmemory=2.2MB", "workload.app.count=20000"}, pass,
-			[]string{"and 3x the data", "20% more data: memory is at", "With 20% more data, memory"}},
-		// At most 80% of a node's 13.1 GiB may be used, so 84 GB need 8 shards.
-		{"extra data in a smaller cluster", Options{},
-			[]string{"cluster.primaries=12", "cluster.extra_data=84GB", "node.maxmemory=13.1GiB"}, pass,
-			[]string{"Use 8 shards"}},
-		// 8.4 GB need 6 shards of 1.6 GB.
-		{"extra data that grows", Options{DataGrowth: 2},
-			[]string{"cluster.extra_data=4200MB", "node.maxmemory=2GB"}, pass,
-			[]string{"Use 6 shards"}},
-		// 2.4 GB do not fit in three shards of 720 MB.
-		{"few large keys that grow", Options{DataGrowth: 3}, []string{"node.maxmemory=900MB"}, pass,
-			[]string{"Use 5 shards"}},
-		// A pod may fill 80% of 75% of its memory, so a third of 10 GB needs 6 GiB.
-		{"pods", Options{}, []string{`prices={ machine = "", core = "$25/month", memory = "$3/month" }`,
-			"node.cpu_limit=2", "node.memory_limit=16GiB", "cluster.extra_data=10GB"}, pass,
-			[]string{"Use 3 shards of 0.5-core, 6 GiB pods"}},
-		{"hot slot", Options{Load: 2}, []string{`workload.app.keys="{acme}:%d"`, "node.costs.speed=0.009"}, pass,
-			[]string{"hash tag", "Without a change to the application"}},
-		{"single server", Options{},
-			[]string{"cluster={ kind = 'standalone', primaries = 1, replicas = 0, zones = 0, down_after = '1s' }"},
-			pass,
-			[]string{"Add automatic failover"}},
-		{"single server that is too small", Options{Load: 2},
-			[]string{"cluster={ kind = 'standalone', primaries = 1, replicas = 0, zones = 0 }"}, pass,
-			[]string{"Move to a sharded cluster.", "Spread the nodes", "Use 3 shards with 1 replica each"}},
-		{"bandwidth", Options{}, []string{"workload.app.value_size=5000", `network.node_bandwidth="1.1MB/s"`}, pass,
-			[]string{"Use 5 shards with 1 replica", "Bandwidth runs out first", "nic.utilization.max <= 80%"}},
-		{"CPU limit", Options{}, []string{"node.cpu_limit=0.5", "node.costs.speed=0.008"}, pass,
-			[]string{"CPU, busiest node (limit 70%) | 5", "cpu_limit.utilization.max <= 70%",
-				"no snapshots and no AOF"}},
-		{"impossible SLO", Options{}, []string{`slo=["p99 < 50us"]`, "cluster.gossip=false"}, fail,
-			[]string{"No option meets the target", "Even the fastest operation takes"}},
-	} {
-		t.Run(test.name, func(t *testing.T) {
-			if test.name != "growth" {
+func want[T comparable](t *testing.T, what string, got, want T) {
+	t.Helper()
+	if got != want {
+		t.Errorf("%s = %v, want %v", what, got, want)
+	}
+}
+
+// A reviewCase is a question with the answer that was worked out on paper.
+type reviewCase struct {
+	name    string
+	options Options
+	text    string // added to the scenario
+	set     []string
+	plan    string         // see outline
+	verdict result.Verdict // Pass by default
+	check   func(*testing.T, *result.Review)
+}
+
+func (c reviewCase) run(t *testing.T, text string) {
+	t.Parallel()
+	r := reviewed(t, text+c.text, c.options, c.set...)
+	want(t, "the verdict", r.Verdict, cmp.Or(c.verdict, result.Pass))
+	if got := outline(r.Plan); got != c.plan {
+		t.Fatalf("the plan is %q, want %q", got, c.plan)
+	}
+	if c.check != nil {
+		c.check(t, r)
+	}
+}
+
+func hasAlternative(kind result.AlternativeKind, plan string) func(*testing.T, *result.Review) {
+	return func(t *testing.T, r *result.Review) { want(t, string(kind), outline(alternativeOf(r, kind)), plan) }
+}
+
+func hasDeadlines(limit, breakdown int) func(*testing.T, *result.Review) {
+	return func(t *testing.T, r *result.Review) {
+		none := &result.Deadline{Month: -1}
+		want(t, "the month of the limit", cmp.Or(r.Today.Limit, none).Month, limit)
+		want(t, "the month of the breakdown", cmp.Or(r.Today.Breakdown, none).Month, breakdown)
+	}
+}
+
+// hasFix checks that today's cluster fails its failure test, and that the plan passes it with one setting of the
+// library.
+func hasFix(t *testing.T, r *result.Review) {
+	if len(r.Fixes) != 1 || r.Fixes[0].Library == "" || r.Today.Failure.SLO.IsMet() {
+		t.Fatalf("got the fixes %+v, want one for the library that today's cluster lacks", r.Fixes)
+	}
+	if step := r.Plan.Stages[0].Steps.Steps[0]; step.Kind != result.ClientStep || step.Options == nil ||
+		step.Lacking != nil {
+		t.Errorf("the first step is %+v, want options that the library has", step)
+	}
+}
+
+const (
+	twoTypes = `node_types.small = { memory = "1MB", price = "$100/month" }
+node_types.large = { memory = "4MB", price = "$%d/month" }
+`
+	sale   = "prices.surge_hours=6"
+	tenant = `workload.acme = { part_of = "app", share = "25%", keys = "{acme}:%d" }`
+)
+
+// withMemory gives each node 1 MB, and the cluster the given data.
+func withMemory(data string, set ...string) []string {
+	return append(set, "node.maxmemory=1MB", "workload.app.count=100", "cluster.extra_data="+data)
+}
+
+func onSmall(data string, set ...string) []string {
+	return append(
+		set,
+		"node.type=small",
+		`prices={ machine = "" }`,
+		"workload.app.count=100",
+		"cluster.extra_data="+data,
+	)
+}
+
+// The limit of 70% allows a node 700 ops/s, and that of 80% allows it 0.8 MB. Four shards are never a choice, because
+// one zone would hold half of them.
+var smallCases = []reviewCase{
+	{name: "all nodes in the last zone", plan: "1+1 even-zones", set: []string{
+		"cluster={ kind = 'sentinel', primaries = 1, down_after = '1s' }",
+		`cluster.placement={ "primary 0" = "zone 2", "replica 0.0" = "zone 2" }`,
+	}},
+	{name: "two machines", set: []string{"cluster.machines=2"}, plan: "3+1 even-machines"},
+	{name: "one shard without a replica", set: []string{"cluster.replicas=[1, 1, 0]"}, plan: "3+1 more-replicas"},
+	{name: "writes wait for the only replica", plan: "3+2 more-replicas", set: []string{
+		"client.read_from=any", "workload.app.wait_replicas=1", "workload.app.mix={ get = 0.5, set = 0.5 }",
+	}},
+	// Three shards are at 66% in month 11, and five at 44% in month 12.
+	{name: "busiest stage fails at its peak", options: Options{Growth: 0.115}, plan: "3+1, 5+1 from 12",
+		check: func(t *testing.T, r *result.Review) {
+			want(t, "the failure of the first stage", r.Plan.Stages[0].Failure.Kind, result.FailureRun)
+		}},
+	{name: "too few operations for the advice", options: Options{Load: 2, Options: lab.Options{Operations: 10e3}},
+		set: []string{`workload.app.keys="{acme}:%d"`}, verdict: result.Inconclusive},
+	{name: "stricter limit on CPU", options: Options{Load: 2, MaxCPU: 0.9}, plan: "5+1",
+		set: []string{`slo=["node.utilization.max < 30%", "recovery_time < 8s"]`}},
+	// The job adds 400 ops/s to each shard's 467, for the whole run.
+	{name: "job counts with steps too", plan: "5+1", set: []string{
+		"duration=8s", "workload.app.rate=1400/s", `workload.app.steps=[{ at = "7s", rate = "1401/s" }]`,
+	}, text: `workload.nightly = { kind = "burst", keys = "j:%d", count = 9000, size = 9000,
+	every = "24h", from = "200ms", workers = 8, rate_limit = "1200/s" }`},
+	{name: "large enough", plan: "3+1", check: func(t *testing.T, r *result.Review) {
+		want(t, "the cost of the year", math.Round(r.Plan.Cost.Total()), 12*600)
+		want(t, "the steps", r.Plan.Stages[0].Steps, nil)
+		want(t, "the failure", r.Today.Failure.Kind, result.FailureRun)
+	}},
+	{name: "more load", options: Options{Load: 4}, plan: "5+1", check: func(t *testing.T, r *result.Review) {
+		if use := r.Today.AtPeak.Use[result.CPUResource]; use < 0.77 || use > 0.87 {
+			t.Errorf("today's cluster has %.2f of CPU at the peak, want about 0.8", use)
+		}
+		repeat(t, r)
+	}},
+	{name: "no limit on CPU", options: Options{Load: 4, MaxCPU: 1}, plan: "3+1"},
+	{name: "headroom is not billed", options: Options{Load: 3, Headroom: 0.3}, plan: "5+1",
+		check: func(t *testing.T, r *result.Review) {
+			want(t, "the limit on CPU", r.Limits[result.CPUResource], 0.54)
+			want(t, "the load", r.Phases[0].Load, 3)
+		}},
+	// 2 MB grow to 2.42 in month 2, 3.22 in month 5, 4.29 in month 8 and 5.19 in month 10. A step counts as $150, and
+	// is worth it if it puts off a shard for one month.
+	{name: "growth of the data alone", options: Options{DataGrowth: new(0.1), Months: 10}, set: withMemory("2MB"),
+		plan: "3+1, 5+1 from 2, 6+1 from 8, 7+1 from 10", check: hasDeadlines(2, 5)},
+	{name: "sale", options: Options{Load: 4}, set: []string{sale}, plan: "5+1, 3+1 from 2",
+		check: func(t *testing.T, r *result.Review) {
+			want(t, "the cost of the month", r.Plan.HighestMonth, math.Round(600+400*7*24/730.0))
+			want(t, "the shards after the way back", r.Plan.Stages[1].Steps.Steps[0].After.Shards, 3)
+		}},
+	{name: "sale after growth", options: Options{Load: 3, Growth: 0.1, Months: 3}, set: []string{sale},
+		plan: "3+1, 5+1 from 4, 3+1 from 5"},
+	{
+		name:    "sale saves nothing",
+		options: Options{Load: 2},
+		set:     []string{sale, "cluster.primaries=9"},
+		plan:    "9+1, 9+1 from 2",
+	},
+	{name: "too large", set: []string{"cluster.primaries=9", "cluster.replicas=2"}, plan: "3+1",
+		check: hasAlternative(result.MoreReplicasPlan, "3+2")},
+	{name: "growth keeps replicas", options: Options{Load: 4}, set: []string{"cluster.replicas=2"}, plan: "5+2",
+		check: hasAlternative(result.FewerReplicasPlan, "5+1")},
+	// Five small shards cost $1,000, and three large ones $720 or $900.
+	{name: "type that saves clearly", text: fmt.Sprintf(twoTypes, 120), set: onSmall("3MB"), plan: "3+1 of large",
+		check: hasAlternative(result.OnlyShardsPlan, "5+1 of small")},
+	{name: "type that saves little", text: fmt.Sprintf(twoTypes, 150), set: onSmall("3MB"), plan: "5+1 of small",
+		check: hasAlternative(result.CheapestPlan, "3+1 of large")},
+	{
+		name:    "budget overrules effort",
+		options: Options{Budget: 950},
+		text:    fmt.Sprintf(twoTypes, 150),
+		set:     onSmall("3MB"),
+		plan:    "3+1 of large",
+	},
+	{name: "over budget", options: Options{Load: 4, Budget: 300}, plan: "5+1", verdict: result.Fail},
+	{name: "too few operations", options: Options{Load: 4, Options: lab.Options{Operations: 30e3}}, plan: "5+1",
+		verdict: result.Inconclusive},
+	// Six nodes could serve 3,600 ops/s, but not the three that remain. Nine nodes cost less than the twelve of six
+	// shards.
+	{
+		name:    "replica reads with a zone down",
+		options: Options{Load: 6},
+		set:     []string{"client.read_from=any"},
+		plan:    "3+2",
+		check: func(t *testing.T, r *result.Review) {
+			if most := r.Today.MaxLoad.Factor[0]; most > 3.5 {
+				t.Errorf("today's cluster lasts up to %v times the load, want what three nodes can do", most)
+			}
+			if use := r.Plan.Peak().Cell.Use[result.CPUResource]; use < 0.57 {
+				t.Errorf("CPU is at %.2f, want that of two nodes per shard, 0.6", use)
+			}
+		},
+	},
+	{
+		name: "daily curve",
+		set:  []string{"duration=24h", `workload.app.steps=[{ at = "7h", rate = "3k/s" }]`},
+		plan: "5+1",
+	},
+	{
+		name:    "uneven slots",
+		options: Options{Load: 2},
+		set:     []string{`cluster.slots=["0-999", "1000-1999", "2000-16383"]`},
+		plan:    "3+1 equal-slots",
+	},
+	// With equal ranges, the tenant's shard has 600 ops/s and a share of 1,800.
+	{name: "large tenant", options: Options{Load: 4}, text: tenant, plan: "5+1 by load"},
+	// Three shards have 1,600 ops/s each, where one thread serves 1,810. A plain run with two threads is at 57%.
+	{name: "I/O threads", options: Options{Load: 8}, plan: "3+1 with 2 threads",
+		set: []string{"node.costs.profile=network", "cluster.version=valkey-8.0", "cluster.cores=4"}},
+	{
+		name:  "client that does not follow a failover",
+		set:   []string{"client.library=lettuce"},
+		plan:  "3+1",
+		check: hasFix,
+	},
+	{
+		name: "no redundancy",
+		set:  []string{"cluster.replicas=0", "cluster.zones=0"},
+		plan: "3+1 more-zones more-replicas",
+	},
+	{
+		name: "no failover",
+		set:  []string{"cluster.kind=client-sharded", "cluster.replicas=0"},
+		plan: "3+1 cluster-mode more-replicas",
+	},
+	{name: "single server", plan: "1+1 sentinel more-zones more-replicas",
+		set: []string{"cluster={ kind = 'standalone', primaries = 1, replicas = 0, zones = 0, down_after = '1s' }"}},
+	// One node is at 60% today, at 69.5% in month 3, and at 73% in month 4.
+	{name: "Sentinel until it is too small", options: Options{Growth: 0.05, Months: 12, MaxCPU: 0.8},
+		set:  []string{"cluster={ kind = 'sentinel', primaries = 1, replicas = 2, down_after = '1s' }"},
+		plan: "1+2, 3+1 cluster-mode from 6"},
+	{name: "shared machines", options: Options{Load: 2}, set: []string{"cluster.machines=3"}, plan: "3+1"},
+	{name: "bandwidth", set: []string{"workload.app.value_size=5000", `network.node_bandwidth="1.1MB/s"`}, plan: "5+1"},
+	{
+		name: "full cache may stay so",
+		set:  []string{"node.maxmemory=200kB", "node.maxmemory_policy=allkeys-lru"},
+		plan: "3+1",
+	},
+	{
+		name: "sessions must fit",
+		plan: "5+1",
+		set: []string{
+			"workload.app.purpose=session-store",
+			"node.maxmemory=300kB",
+			"node.maxmemory_policy=allkeys-lru",
+		},
+	},
+	// A pod may fill 80% of 75% of its memory, so a third of 10 GB needs 6 GiB.
+	{name: "pods", plan: "3+1 of 0.5-core, 6 GiB pods", set: []string{
+		`prices={ machine = "", core = "$25/month", memory = "$3/month" }`,
+		"node.cpu_limit=2", "node.memory_limit=16GiB", "cluster.extra_data=10GB",
+	}},
+	{name: "consumers grow with the load", options: Options{Load: 2}, plan: "3+1",
+		text: `workload.jobs = { preset = "sidekiq", rate = "10/s", consumers = 4, processing_time = "250ms" }`,
+		set:  []string{"client.timeout=1s", "client.refresh_interval=500ms"}},
+	{name: "hot slot needs the application", options: Options{Load: 2}, set: []string{`workload.app.keys="{acme}:%d"`},
+		plan: "3+1 remove-hash-tag", check: func(t *testing.T, r *result.Review) {
+			if r.Closest == nil || r.Closest.Checks.Passed() {
+				t.Errorf("the closest design is %+v, want one that misses", r.Closest)
+			}
+		}},
+	{name: "impossible SLO", set: []string{`slo=["p99 < 50us"]`}, verdict: result.Fail},
+	{name: "strategies are alternatives", options: Options{Load: 4}, plan: "5+1", text: `[strategy]
+today = {}
+faster.node.costs.speed = 0.02
+later.load = 2
+less.workload.app.rate = "100/s"`, check: func(t *testing.T, r *result.Review) {
+		hasAlternative(result.StrategyPlan, "3+1 faster")(t, r)
+		want(t, "the strategies left out", fmt.Sprint(r.LeftOut), "[later less]")
+	}},
+	{name: "less work is no way out", set: []string{`workload.app.keys="{acme}:%d"`, "workload.app.rate=10/s"}, text: `
+workload.pages = { kind = "batch", keys = "{acme}:p:%d", count = 3000, size = 80, split = "none", rate = "200/s" }
+strategy = { today = {}, short-pages.workload.pages.size = 2 }`, plan: "3+1 split-hash-tag"},
+	// Half the value size halves the memory, whether or not the strategy restates the total.
+	{name: "strategy keeps its saving as data grows", options: Options{Data: 2}, plan: "5+1", text: `
+workload.carts = { kind = "keys", keys = "c:%d", total_size = "180MB", value_size = "16KB", rate = "20/s" }
+strategy = { today = {}, compress.workload.carts.value_size = "8KB" }`, set: []string{"node.maxmemory=100MB"},
+		check: hasAlternative(result.StrategyPlan, "3+1 compress")},
+}
+
+func TestSmallQuestions(t *testing.T) {
+	for _, c := range smallCases {
+		t.Run(c.name, func(t *testing.T) {
+			if c.name != "sale" {
 				tier.Slow(t)
 			}
-			t.Parallel()
-			test.options.Jobs = 1 // Other tests use the other cores.
-			if test.set == nil {
-				test.options.Simulate = smallRuns.simulate
-			}
-			r, err := runWith(t, extrasOf[test.name], parse(t, small+additions[test.name], test.set...), test.options)
-			if err != nil {
-				t.Fatal(err)
-			}
-			if r.Verdict != test.verdict {
-				t.Errorf("verdict = %s, want %s", r.Verdict, test.verdict)
-			}
-			markdown := audit(t, r)
-			for _, want := range test.want {
-				if !strings.Contains(markdown, want) {
-					t.Errorf("the review lacks %q", want)
-				}
-			}
-			if r.Verdict != result.Inconclusive && tier.Pick(t, false, true) {
-				repeat(t, r)
-			}
-			var html bytes.Buffer
-			if err := page.Document(
-				&html,
-				reviewdoc.Document(r, true),
-			); err != nil ||
-				strings.Contains(html.String(), "<script>") {
-				t.Errorf("the title is not escaped, or there is an error: %v", err)
-			}
-			if t.Failed() {
-				t.Log(markdown)
-			}
+			c.run(t, small)
 		})
 	}
 }
 
-func TestOtherNodeTypeHasItsOwnLimits(t *testing.T) {
-	r, err := newReviewer(parse(t, small, "node.type=cache.r7g.large", "node.maxmemory=12GB",
-		"network.node_bandwidth=1GB/s"),
-		Options{})
-	if err != nil {
-		t.Fatal(err)
+func sensitivityOf(t *testing.T, r *result.Review, name string) result.Sensitivity {
+	t.Helper()
+	i := slices.IndexFunc(r.Assumptions, func(a result.Sensitivity) bool { return a.Name == name })
+	if i < 0 || r.Assumptions[i].Cell == nil {
+		t.Fatalf("%s has not been varied", name)
 	}
-	got, err := r.newOption(design{strategy: r.Strategy, machine: machine{nodeType: "cache.m7g.large"}, shards: 3})
-	if err != nil {
-		t.Fatal(err)
-	}
-	s, want := got.settings, got.settings.Node.Hardware
-	if s.Node.Maxmemory != want.UsableMemory() || s.Network.NodeBandwidth != want.Bandwidth {
-		t.Errorf("maxmemory and bandwidth are %d and %d, want %d and %d",
-			s.Node.Maxmemory, s.Network.NodeBandwidth, want.UsableMemory(), want.Bandwidth)
-	}
+	return r.Assumptions[i]
 }
 
-func TestAssumptionsAreThoseOfTheOption(t *testing.T) {
-	r, err := newReviewer(parse(t, small+`strategy.today = {}
-strategy.packed = { workload.app.count = 2000, cluster.node_timeout = "2s", node.maxmemory = "1GB" }`), Options{})
-	if err != nil {
-		t.Fatal(err)
-	}
-	o, err := r.newOption(design{strategy: "packed", shards: 3})
-	if err != nil {
-		t.Fatal(err)
-	}
-	if got := o.failover()[1].Value; got != "2s" {
-		t.Errorf("the failure timeout is %s, want 2s", got)
-	}
-	if got, want := strings.Join(o.dataGrowth(&r.Options).set.Strings(), " "), "workload.app.count=2400"; got != want {
-		t.Errorf("20%% more data is %s, want %s", got, want)
-	}
-}
-
-func TestBasisIsExplicit(t *testing.T) {
-	const speed = `speed = 0.01 }`
-	for _, test := range []struct {
-		after string // follows the speed in the file
-		set   []string
-		want  result.Basis
-	}{
-		{"", nil, result.Stated},
-		{" # TODO: nobody has measured this", nil, result.Stated},
-		{" # a guess", nil, result.Stated},
-		{"\nbasis.measured = ['node.costs.speed']", nil, result.Measured},
-		{"\nbasis.measured = ['node']", nil, result.Measured},
-		{"\nbasis = { measured = ['node'], guessed = ['node.costs.speed'] }", nil, result.Guessed},
-		{"\nbasis.measured = ['node.costs.speed']", []string{"node.costs.speed=0.02"}, result.Stated},
-		{"\nbasis.measured = ['node.costs.speed']\nstrategy.a.node.costs.speed = 0.02", nil, result.Stated},
-		{"\nbasis.guessed = ['strategy.a']\nstrategy.a.node.costs.speed = 0.02", nil, result.Guessed},
-	} {
-		file := strings.Replace(small, speed, speed+test.after, 1)
-		r, err := newReviewer(parse(t, file, test.set...), Options{})
+// fileCases has a case for each file in testdata/questions.
+var fileCases = []reviewCase{
+	// Memory is at 60%. It passes 80% in month 5, and 100% in month 8.
+	{name: "managed-single-shard", options: Options{Growth: 0.07},
+		plan: "1+1 of cache.r6g.large, 1+1 of cache.r6g.xlarge from 5", check: hasDeadlines(5, 8)},
+	// The child takes a core, and a quota of one then stops the main thread.
+	{name: "pods-that-fork", plan: "3+1 of 2-core pods"},
+	// Memory is at 39%, and ln 2.06 / ln 1.05 = 14.8.
+	{name: "lasts-over-a-year", options: Options{Growth: 0.05}, plan: "6+1", check: hasDeadlines(15, -1)},
+	// 1.4 GB × 1.06^10 > 2.4 GB.
+	{name: "sentinel-fills-up", options: Options{Growth: 0.06}, plan: "1+2 of vm, 3+1 of vm cluster-mode from 3",
+		check: func(t *testing.T, r *result.Review) {
+			hasDeadlines(3, 10)(t, r)
+			want(t, "the resources shown while writes fail", len(r.Today.AtPeak.Use), 1)
+		}},
+	{name: "sale-with-more-sessions", options: Options{Load: 3, Data: 3}, set: []string{sale},
+		plan: "8+1 of cache.r7g.large, 3+1 of cache.r7g.large from 2", check: func(t *testing.T, r *result.Review) {
+			want(t, "the further cost", math.Round(r.Plan.Cost.Nodes-6*0.219*730), 368)
+		}},
+	// The peak sends 6.1 Gbit/s, and three shards have 2.8.
+	{name: "sale-bound-by-bandwidth", options: Options{Load: 4}, set: []string{sale},
+		plan: "5+1 of cache.m7g.xlarge, 3+1 of cache.r7g.large from 2", check: func(t *testing.T, r *result.Review) {
+			hasFix(t, r)
+			if use := r.Today.AtPeak.Use; use[result.BandwidthResource] < 2 || use[result.CPUResource] != 0 {
+				t.Errorf("today's cluster has the use %v in the sale, want over twice its bandwidth and no CPU", use)
+			}
+		}},
+	// The tenant's 80 MB fill a shard of their own, and its load needs a second thread.
+	{name: "large-tenant", options: Options{Load: 2, Data: 2}, plan: "7+1 of vm with 2 threads by load",
+		check: func(t *testing.T, r *result.Review) {
+			want(t, "the page names the tenant", strings.Contains(markdown(t, r), "the hash tag {acme}"), true)
+		}},
+	{name: "batch-job", plan: "3+1", check: func(t *testing.T, r *result.Review) {
+		want(t, "the peak", r.Today.Now.Rate, 2000)
+		want(t, "the load up to which longer runs let the job finish", r.Today.MaxLoad.Factor[0], 4)
+	}},
+	{
+		name:    "daily-curve-and-job",
+		options: Options{Load: 1.5},
+		plan:    "3+1",
+		check: func(t *testing.T, r *result.Review) {
+			c := r.Plan.Peak().Cell
+			want(t, "the peak", c.Rate, 1500)
+			if offered := c.Checks[0].Offered; math.Abs(offered-1500) > 100 ||
+				c.Checks.Find(result.ScheduleRun) == nil {
+				t.Errorf("the peak has %.0f ops/s, want 1,500 without the job, which has its own run", offered)
+			}
+			repeat(t, r)
+		},
+	},
+	{name: "forks-exhaust-the-pool", plan: "5+1", check: func(t *testing.T, r *result.Review) {
+		want(t, "the run that today's cluster misses", r.Today.Now.Checks.Deciding().Kind, result.ForkRun)
+	}},
+	{name: "copy-on-write", plan: "5+1 of 2-core, 0.125 GiB pods"},
+	{name: "ioredis-on-elasticache", plan: "3+1 of cache.m6g.large", check: func(t *testing.T, r *result.Review) {
+		hasFix(t, r)
+		hasAlternative(result.SingleShardPlan, "1+1 of cache.m6g.large")(t, r)
+	}},
+	{
+		name:  "library-without-zone-reads",
+		plan:  "3+1 of cache.m6g.large",
+		check: hasAlternative(result.SameZoneReadsPlan, ""),
+	},
+	{name: "library-without-zone-reads", set: []string{"client.library=valkey-glide"}, plan: "3+1 of cache.m6g.large",
+		check: hasAlternative(result.SameZoneReadsPlan, "3+1 of cache.m6g.large same-zone-reads")},
+	{name: "busy-cpu", plan: "3+1", check: func(t *testing.T, r *result.Review) {
+		sensitivityOf(t, r, "Client processes")
+		c, err := capacity.Search(t.Context(), parse(t, readQuestion(t, "busy-cpu")), capacity.Options{MaxCPU: 0.7})
 		if err != nil {
 			t.Fatal(err)
 		}
-		a := r.today.cpuSpeed()
-		narrow := strings.HasPrefix(a.Worse, "15%")
-		if a.Basis != test.want || narrow != (test.want == result.Measured) {
-			t.Errorf("%q with %q: got %s, %s; want %s", test.after, test.set, a.Basis, a.Worse, test.want)
-		}
-		if got := r.today.stated("", "", "node.costs.speed", "client.library").Basis; got != result.Guessed {
-			t.Errorf("%q: together with a default, the speed is %s, want guessed", test.after, got)
-		}
+		want(t, "the headroom", r.Today.MaxLoad.Factor[0], c.Strategies[0].Factor[0])
+	}},
+}
+
+func readQuestion(t *testing.T, name string) string {
+	text, err := os.ReadFile("testdata/questions/" + name + ".toml")
+	if err != nil {
+		t.Fatal(err)
 	}
-	for _, basis := range []string{
-		"basis.measured = ['node.costs.sped']", "basis = { measured = ['node'], guessed = ['node'] }",
-	} {
-		if _, err := scenario.Parse("small.toml", []byte(small+basis), scenario.Options{}); err == nil {
-			t.Errorf("%s is accepted", basis)
-		}
+	return string(text)
+}
+
+func TestQuestionFiles(t *testing.T) {
+	tier.Slow(t)
+	for _, c := range fileCases {
+		t.Run(c.name, func(t *testing.T) { c.run(t, readQuestion(t, c.name)) })
 	}
 }
 
-func TestLatencyRangeFollowsScenario(t *testing.T) {
-	for setting, want := range map[string]time.Duration{
-		"": time.Millisecond,
-		`network.latency = { within = "1ms", between = "2ms" }` +
-			"\nbasis.guessed = ['network.latency']": 4 * time.Millisecond,
-		`network.zone_latency = [["1ms", "1ms", "3ms"], ["1ms", "1ms", "1ms"], ["3ms", "1ms", "1ms"]]` +
-			"\nbasis.guessed = ['network']": 6 * time.Millisecond,
-	} {
-		file := strings.Replace(small, `network.latency = "100us"`, setting, 1)
-		r, err := newReviewer(parse(t, file), Options{})
-		if err != nil {
-			t.Fatal(err)
-		}
-		s, err := r.load(r.Strategy, r.today.latency(r.settings).set)
-		if err != nil {
-			t.Fatal(err)
-		}
-		network := &s.Strategies[0].Settings.Network
-		got := network.Latency
-		if network.ZoneLatency != nil {
-			got = network.ZoneLatency[0][1]
-		}
-		if got.Mean() != want {
-			t.Errorf("with %q, the latency is tested at %v, want %v", setting, got, want)
-		}
+// The example in the documentation needs 56.6 GiB × 1.06^m / (19.74 GiB × 80%) shards in month m. That is 5 up to month
+// 5, 6 up to month 8, 7 up to month 11, and then 8.
+func TestExample(t *testing.T) {
+	tier.Slow(t)
+	t.Parallel()
+	const dir = "../../../docs/examples/capacity-review/"
+	text, err := os.ReadFile(dir + "growth.toml")
+	if err != nil {
+		t.Fatal(err)
 	}
+	r := reviewed(t, string(text), Options{Growth: 0.06})
+	want(t, "the plan", strings.ReplaceAll(outline(r.Plan), " of cache.r7g.xlarge", ""),
+		"5+1, 6+1 from 6, 7+1 from 9, 8+1 from 12")
+	hasDeadlines(2, 6)(t, r)
+	hasFix(t, r)
+	want(t, "the cost of the nodes", math.Round(r.Plan.Cost.Nodes), math.Round(72*2*0.437*730))
+	want(t, "the shards at 8%", sensitivityOf(t, r, "Forecast").Needed.Design.Shards, 10)
+
+	r.Scenario.File, r.Scenario.SimulatorVersion, r.Command = "growth.toml", "", "simulate run review/confirm.toml"
+	golden.File(t, dir+"review.md", markdown(t, r))
+	svg, err := plots.ForReview(r)[0].SVG()
+	if err != nil {
+		t.Fatal(err)
+	}
+	golden.File(t, dir+"plan.svg", string(svg))
 }
 
-// Whenever a review is stopped, it keeps the runs that have finished, and passes nothing that is untested.
+// Whenever a review is stopped, it has a document, and passes no plan that lacks a test.
 func TestStoppedReview(t *testing.T) {
 	tier.Slow(t)
-	hasKeptFailures := false
-	for stop := int32(1); stop < 40; stop += 3 {
+	hasKeptPlan := false
+	for stop := int32(1); ; stop += 9 {
 		ctx, cancel := context.WithCancel(t.Context())
 		var runs atomic.Int32
 		o := Options{Load: 4}
-		o.Simulate = smallRuns.simulate
 		o.Progress = func(int, int) {
 			if runs.Add(1) == stop {
 				cancel()
@@ -351,81 +505,57 @@ func TestStoppedReview(t *testing.T) {
 		}
 		r, err := Run(ctx, parse(t, small), o)
 		cancel()
-		if !errors.Is(err, context.Canceled) || r == nil {
-			t.Fatalf("after %d runs: got %v, %v; want a review and the context's error", stop, r, err)
+		if !errors.Is(err, context.Canceled) || r == nil || !r.Partial || r.Verdict == result.Fail {
+			t.Fatalf("after %d runs: got %+v, %v; want a partial review and the context's error", stop, r, err)
 		}
-		markdown := audit(t, r)
-		if !strings.Contains(markdown, "| CPU speed |") && len(r.Options) > 0 {
-			t.Errorf("after %d runs, the assumptions are missing from:\n%s", stop, markdown)
-		}
-		if !strings.Contains(markdown, "The review was stopped") || r.Verdict == result.Fail {
-			t.Errorf("after %d runs, the verdict is %s in:\n%s", stop, r.Verdict, markdown)
-		}
+		audit(t, r)
 		if r.Verdict == result.Pass {
 			break
 		}
-		hasKeptFailures = hasKeptFailures || strings.Contains(markdown, "fails at a light load,** service recovers")
+		hasKeptPlan = hasKeptPlan || r.Plan != nil
 	}
-	if !hasKeptFailures {
-		t.Error("no stopped review shows the failures that it has simulated")
-	}
-}
-
-func TestRunRejectsSweptCluster(t *testing.T) {
-	if _, err := review(t, Options{}, "vary.cluster.primaries=[3, 4]"); !errors.As(err, new(InputError)) {
-		t.Errorf("error = %v, want an InputError", err)
+	if !hasKeptPlan {
+		t.Error("no stopped review shows the plan that it was confirming")
 	}
 }
 
-// Without stale reads, only more bandwidth can serve a large hot value that is updated in place. The fastest node
-// type has that bandwidth, but so do cheaper ones.
-func TestCheapestNodeThatAvoidsMitigation(t *testing.T) {
-	tier.Slow(t)
-	r, err := runWith(t, noExtras, parse(t, `
-duration = "2s"
-cluster = { primaries = 3, replicas = 1, zones = 3, node_timeout = "1s" }
-node.type = "cache.r7g.large"
-slo = ["p99 < 2ms"]
-workload.flags = { kind = "keys", keys = "flags", purpose = "session-store", value_size = "50KB", rate = "4k/s",
-	type = "hash", elements = 1, mix = { hget = 0.999, hset = 0.001 } }
-`), Options{})
+func TestInputErrors(t *testing.T) {
+	for set, o := range map[string]Options{
+		"vary.cluster.primaries=[3, 4]": {},
+		"load=1":                        {Growth: 1, Months: 120},
+		// More counters or queues would spread the load, and so make the peak easier.
+		"workload.app.count=8":    {Data: 2},
+		`prices={ machine = "" }`: {Budget: 100},
+	} {
+		if _, err := Run(t.Context(), parse(t, small, set), o); !errors.As(err, new(InputError)) {
+			t.Errorf("with %s, the error is %v, want an InputError", set, err)
+		}
+	}
+}
+
+func TestOtherNodeTypeHasItsOwnLimits(t *testing.T) {
+	s := parse(t, small, "node.type=cache.r7g.large", "node.maxmemory=12GB", "network.node_bandwidth=1GB/s")
+	r, err := newReviewer(s, Options{})
 	if err != nil {
 		t.Fatal(err)
 	}
-	var markdown bytes.Buffer
-	if err := reviewdoc.Document(r, true).WriteMarkdown(&markdown); err != nil {
-		t.Fatal(err)
-	}
-	if want := "3 × cache.c7gn.large"; !strings.Contains(markdown.String(), want) {
-		t.Errorf("the review lacks %q:\n%s", want, &markdown)
-	}
+	n, listed := r.node(r.today.approach, machine{nodeType: "cache.m7g.large"}), s.Catalog.Find("cache.m7g.large")
+	want(t, "maxmemory", n.size[memory], float64(listed.UsableMemory()))
+	want(t, "the bandwidth", n.size[bandwidth], float64(listed.Bandwidth))
 }
 
-func TestVolatilePolicyEvictsOnlyWithTTL(t *testing.T) {
-	for setting, want := range map[string]bool{
-		`{ mix = { setex = 1 }, ttl = "1h" }`: true,
-		"{ mix = { set = 1 } }":               false,
+func TestMeanLoad(t *testing.T) {
+	const steps = `workload.app.steps=[{ at = "1100ms", rate = "1800/s" }]`
+	for setting, mean := range map[string]float64{
+		"load=1": 2.0 / 3, // from the steps
+		`prices={ peak_hours = 365, off_peak_load = "50%" }`: 0.75,
 	} {
-		r := reviewerOf(t, Options{}, "node.maxmemory=1GB", "node.maxmemory_policy=volatile-lru",
-			"workload.app="+setting)
-		if got := r.settings.CanEvict(); got != want {
-			t.Errorf("with %s, CanEvict() = %t, want %t", setting, got, want)
+		r, err := newReviewer(parse(t, small, steps, setting), Options{})
+		if err != nil {
+			t.Fatal(err)
 		}
-	}
-}
-
-func TestStepsKeepStatedPrices(t *testing.T) {
-	for setting, want := range map[string]bool{"load=1": false, "prices.peak_hours=9": true} {
-		set := billSteps(parse(t, small, `workload.app.steps=[{ at = "1s", rate = "2k/s" }]`, setting))
-		if isKept := set == nil; isKept != want {
-			t.Errorf("with %s, the overrides are %q", setting, set)
+		if got := r.phases[0].BusyHours / r.phases[0].Hours; math.Abs(got-mean) > 1e-9 {
+			t.Errorf("with %s, the mean load is %.3f of the peak, want %.3f", setting, got, mean)
 		}
-	}
-}
-
-// More counters or queues would spread the load, and so make the peak easier.
-func TestFewSmallKeysDoNotGrow(t *testing.T) {
-	if _, err := review(t, Options{DataGrowth: 2}, "workload.app.count=8"); !errors.As(err, new(InputError)) {
-		t.Errorf("error = %v, want an InputError", err)
 	}
 }

@@ -187,7 +187,7 @@ func (p *planner) describeSlots(ctx context.Context, out *result.TransitionStep,
 		gives[from], takes[to] = true, true
 		r.Exchanges = r.Exchanges || takes[from] || gives[to]
 	}
-	if before.trial.Settings().Provider() != "" {
+	if before.trial.Settings().Provider() != "" || p.WithoutSample {
 		return nil
 	}
 	const timesTheMean, noticeable = 20, 10e6

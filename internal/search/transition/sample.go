@@ -202,7 +202,7 @@ func (s *sampler) trial() (lab.Trial, error) {
 	}
 	t, err := lab.NewTrial(s.Scenario, s.before.with(set))
 	t = t.AtPeak().Scaled(s.load).WithoutLimits(func(l threshold.Threshold) bool {
-		isAboutMemory := l.Caps(metric.MemoryNeeded) || l.Quantity.Metric == metric.MemoryTimeToFull
+		isAboutMemory := l.Quantity.Topic == metric.AboutMemory || l.Quantity.Topic == metric.AboutContainer
 		return isAboutMemory || l.Quantity.IsUtilization || l.Quantity.HasWindow() || lab.RefersToEvent(l) ||
 			l.Quantity.IsOutage() || l.Quantity.Metric == metric.RecoveryTime
 	})

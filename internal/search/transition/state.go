@@ -98,20 +98,7 @@ func (s *state) with(set patch.Patch) scenario.Variant {
 }
 
 func (s *state) describe() result.ClusterState {
-	c, node := &s.trial.Settings().Cluster, &s.trial.Settings().Node
-	out := result.ClusterState{
-		Kind:     string(c.Kind),
-		Version:  c.Version,
-		Shards:   c.Primaries,
-		Replicas: c.Replicas.Max(),
-		Zones:    max(1, c.Zones),
-		NodeType: node.Type,
-		Use:      s.use,
-	}
-	if node.Type == "" {
-		out.Cores, out.PodMemory = node.CPULimit, node.MemoryLimit
-	}
-	return out
+	return result.ClusterState{Design: s.trial.Settings().Design(), Use: s.use}
 }
 
 // largest returns the most that any primary has of an amount that is given for each slot.

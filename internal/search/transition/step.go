@@ -43,7 +43,7 @@ var ofTheRun = []patch.Path{"load", "hold_peak", "duration", "warmup", "event", 
 // sharedMachines follows from the number of nodes, and is therefore not a step of its own.
 const sharedMachines patch.Path = "cluster.machines"
 
-// differences returns the patch that turns today's cluster into the target with today's data.
+// differences returns the patch that turns today's cluster into the target.
 func (p *planner) differences() (patch.Patch, error) {
 	base, err := p.Scenario.Apply(scenario.Variant{Base: p.target.Name})
 	if err != nil {
@@ -56,9 +56,7 @@ func (p *planner) differences() (patch.Patch, error) {
 		}
 	}
 	for _, c := range p.Target.Patch {
-		if !slices.Contains(p.Growth.Strings(), c.String()) {
-			all = all.Set(c.Path, c.Value)
-		}
+		all = all.Set(c.Path, c.Value)
 	}
 	stated := today.Strings()
 	return slices.DeleteFunc(all, func(c patch.Change) bool {

@@ -23,13 +23,13 @@ import (
 // A Request names the two ends of a transition.
 type Request struct {
 	Scenario *scenario.Scenario
-	// Today is today's cluster at today's load. Its events must be turned off.
+	// Today is the cluster before the transition, with the load and the data of that time. Its events must be off.
 	Today scenario.Variant
-	// Target is the variant whose run has confirmed the new cluster. Its load, duration and events matter only for
-	// the placement of its slots.
+	// Target is the cluster afterward, with the same data. Its load, duration and events matter only for the placement
+	// of its slots.
 	Target scenario.Variant
-	// Growth is the part of Target.Patch that describes future data. It is not a step.
-	Growth patch.Patch
+	// WithoutSample leaves out the run that moves slots.
+	WithoutSample bool
 	// Changes names parts of Target.Patch. One that has the name of the target's strategy stands for what that
 	// strategy sets. The shards, replicas, zones, machines and engine need no entry.
 	Changes []Change
@@ -85,16 +85,6 @@ func Plan(ctx context.Context, l *lab.Lab, r Request) (*result.Transition, error
 		now, pending = next, slices.Delete(pending, i, i+1)
 	}
 	return out, nil
-}
-
-// SlotRanges returns the slots of each primary in a plain run of a variant, such as "0-99, 200". It returns nil if the
-// cluster has no slots, or has equal ranges. Errors are those of [lab.NewTrial] and [lab.Lab.Owners].
-func SlotRanges(l *lab.Lab, s *scenario.Scenario, v scenario.Variant) ([]string, error) {
-	e, err := (&planner{Request: Request{Scenario: s}, lab: l}).end(v)
-	if err != nil || !e.hasCustomSlots() {
-		return nil, err
-	}
-	return scenario.SlotLists(e.owners, e.cluster().Primaries), nil
 }
 
 // A planner holds the state of one call to [Plan].

@@ -1,7 +1,6 @@
 package transition
 
 import (
-	"fmt"
 	"math"
 	"slices"
 	"strings"
@@ -165,13 +164,13 @@ func TestOrder(t *testing.T) {
 	}
 }
 
-func TestGrowthIsNoStep(t *testing.T) {
+func TestGrownDataIsNoStep(t *testing.T) {
 	r := request(t, parse(t, shop), "cluster.primaries=6")
-	r.Growth = settings(t, "workload.app.total_size=68GB")
-	r.Target.Patch = slices.Concat(r.Growth, r.Target.Patch)
+	r.Today.Patch = settings(t, "workload.app.total_size=17GB")
+	r.Target.Patch = slices.Concat(r.Today.Patch, r.Target.Patch)
 	got := plan(t, r)
-	if kinds(got) != "resharding" || !near(got.Steps[0].Resharding.Bytes, 17e9, 0.02) {
-		t.Errorf("got %+v, want half of today's data to move", got.Steps)
+	if kinds(got) != "resharding" || !near(got.Steps[0].Resharding.Bytes, 8.5e9, 0.02) {
+		t.Errorf("got %+v, want half of the data of that time to move", got.Steps)
 	}
 }
 
@@ -203,25 +202,6 @@ func TestInstructions(t *testing.T) {
 	}
 	if resharding.Resharding.Sample != nil || resharding.NeedsDowntime || resharding.Procedure == "" {
 		t.Errorf("got %+v, want the provider's online procedure and no simulation", resharding)
-	}
-}
-
-// A run with the listed ranges must be the run with the rule that they come from.
-func TestSlotRanges(t *testing.T) {
-	tier.Slow(t)
-	const text = selfHosted + `workload.acme = { part_of = "app", share = "20%", keys = "{acme}:%d", count = 3000 }`
-	for _, rule := range []string{"cluster.balance=load", "cluster.balance=memory", `cluster.isolate=["{acme}"]`} {
-		ranges, err := SlotRanges(lab.New(lab.Options{}), parse(t, text), scenario.Variant{Patch: settings(t, rule)})
-		if err != nil {
-			t.Fatal(err)
-		}
-		explicit := fmt.Sprintf(`cluster.slots=["%s"]`, strings.Join(ranges, `", "`))
-		if run(t, text, explicit).Fingerprint != run(t, text, rule).Fingerprint {
-			t.Errorf("%s is not %s", rule, explicit)
-		}
-	}
-	if ranges, _ := SlotRanges(lab.New(lab.Options{}), parse(t, text), scenario.Variant{}); ranges != nil {
-		t.Errorf("got %q for equal ranges", ranges)
 	}
 }
 

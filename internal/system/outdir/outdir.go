@@ -88,24 +88,6 @@ func (d Dir) Write(files []File) ([]string, error) { return d.write(files, false
 // lessons. It removes nothing, and a later Write does not remove its files.
 func (d Dir) Add(files []File) ([]string, error) { return d.write(files, true) }
 
-// Clear removes the files that hotslot wrote to a subdirectory and that are unchanged. If no others are left, it
-// removes the subdirectory too. It does nothing if that has no manifest.
-func (d Dir) Clear() error {
-	if info, err := os.Lstat(d.String()); err != nil || !info.IsDir() {
-		return nil
-	}
-	if _, err := os.Lstat(filepath.Join(d.String(), ManifestName)); err != nil {
-		return nil
-	}
-	if _, err := d.Write(nil); err != nil {
-		return err
-	}
-	if left, err := os.ReadDir(d.String()); err != nil || len(left) > 1 {
-		return err
-	}
-	return errors.Join(os.Remove(filepath.Join(d.String(), ManifestName)), os.Remove(d.String()))
-}
-
 func (d Dir) write(files []File, keep bool) ([]string, error) {
 	root, err := d.open(true)
 	if err != nil {

@@ -198,20 +198,3 @@ func TestSingleFiles(t *testing.T) {
 	must(t, Replace(link, []byte("named by hotslot")))
 	wantContents(t, dir, map[string]string{"target": "named by the user", "link": "named by hotslot"})
 }
-
-func TestClearKeepsOtherFiles(t *testing.T) {
-	d := Dir{Path: t.TempDir(), Subdir: "draft"}
-	notes := filepath.Join(d.String(), "notes")
-	if _, err := d.Write([]File{{Name: "a", Data: []byte("a")}}); err != nil {
-		t.Fatal(err)
-	}
-	if err := errors.Join(os.WriteFile(notes, nil, 0o644), d.Clear(), os.Remove(notes)); err != nil {
-		t.Fatal(err)
-	}
-	if err := errors.Join(d.Clear(), d.Clear()); err != nil {
-		t.Fatal(err)
-	}
-	if left, err := os.ReadDir(d.Path); err != nil || len(left) > 0 {
-		t.Errorf("%v is left (%v), want nothing", left, err)
-	}
-}

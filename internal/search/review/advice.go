@@ -1,0 +1,188 @@
+package review
+
+import (
+	"cmp"
+	"context"
+	"math"
+	"slices"
+	"strings"
+
+	"hotslot/internal/patch"
+	"hotslot/internal/run/lab"
+	"hotslot/internal/run/ranking"
+	"hotslot/internal/scenario"
+	"hotslot/internal/scenario/diff"
+	"hotslot/internal/search/advice"
+	"hotslot/internal/search/capacity"
+	"hotslot/result"
+)
+
+// This file finds the changes that servers cannot make up for. They come from the scenario, or from package advice.
+
+// ownStrategies returns an approach for each other strategy of the scenario that does all of today's work.
+func (r *reviewer) ownStrategies(ctx context.Context) (all []*approach, err error) {
+	for _, declared := range r.scenario.Declared {
+		s, err := r.load(declared.Name, nil)
+		if err != nil || declared.Name == r.Strategy {
+			continue
+		}
+		own, today := &s.Strategies[0], &r.scenario.Strategies[0]
+		d := diff.Between(today, own)
+		set := slices.DeleteFunc(slices.Clone(own.Changes), func(c patch.Change) bool {
+			return slices.Contains(today.Changes.Strings(), c.String())
+		})
+		if d.Question != nil || !r.settings.Allows(set) {
+			continue
+		}
+		c := newChange(own.Name, cmp.Or(own.Description, "apply the strategy "+own.Name), nil)
+		c.TradeOff, c.Caveat = strings.Join(
+			d.Caveats.Of(result.SideEffect),
+			"; ",
+		), strings.Join(
+			d.Caveats.Catches(),
+			"; ",
+		)
+		a, err := r.newApproach(own.Name, c)
+		if err != nil {
+			continue
+		}
+		measured, err := r.measure(ctx, a.asWritten(), now, capacity.Normal)
+		if err != nil {
+			return all, err
+		}
+		if baseline := r.find(r.today, now); measured.checks != nil && !assess(measured, baseline).SkipsWork() {
+			all = append(all, a)
+		}
+	}
+	return all, nil
+}
+
+// otherApproaches returns what to try if no servers are enough: the scenario's strategies, and then the best
+// mitigations.
+func (r *reviewer) otherApproaches(ctx context.Context) ([]*approach, error) {
+	a, peak := cmp.Or(r.asCluster(r.today.approach), r.today.approach), peakOf(r.phases)
+	// With as many shards as an even load would need, whatever makes it uneven is the cause of the miss.
+	counts := a.own().shardCounts(r.mostShards(peak))
+	even := int(math.Ceil(float64(r.today.shards) * max(peak.Load, peak.Data)))
+	i, _ := slices.BinarySearch(counts, even)
+	all, err := r.ownStrategies(ctx)
+	if err != nil || counts == nil {
+		return all, err
+	}
+	d := r.design(a.own(), counts[min(i, len(counts)-1)])
+	run := func(set patch.Patch) (*result.Check, error) {
+		q := r.query(d, peak, capacity.Plain)
+		q.Patch = q.Patch.Merge(set)
+		checks, err := r.searcher.Check(ctx, q)
+		if err != nil {
+			return nil, err
+		}
+		return checks.Deciding(), nil
+	}
+	found, err := r.askAdvice(d, peak, run, true)
+	for _, changes := range found {
+		if other, err := r.with(a, changes...); err == nil {
+			all = append(all, other)
+		}
+	}
+	return all, err
+}
+
+// askAdvice returns up to three sets of mitigations with which d passes a run, or nil. Those without a catch come
+// first. If they may change the application, it is enough that they come closer, because more servers may do the rest.
+func (r *reviewer) askAdvice(d design, demand result.Demand, run func(patch.Patch) (*result.Check, error),
+	changesApplication bool,
+) (found [][]change, err error) {
+	const most = 3
+	load := func(set patch.Patch) (*scenario.Settings, error) {
+		s, err := r.load(d.strategy, r.patch(d, demand).Merge(set))
+		if err != nil {
+			return nil, err
+		}
+		return &s.Strategies[0].Settings, nil
+	}
+	// changesOf leaves out the settings for which the client library has no option.
+	changesOf := func(c *advice.Candidate) (all []change) {
+		s, err := load(c.Patch())
+		for _, p := range c.Proposals {
+			next := newChange(p.Name, p.Description, slices.Clone(p.Settings))
+			next.TradeOff = strings.Join(p.Caveats.Of(result.SideEffect), "; ")
+			next.Caveat = strings.Join(p.Caveats.Catches(), "; ")
+			if err == nil {
+				_, lacking := s.LibraryOptions(p.Settings, nil)
+				next.Set = slices.DeleteFunc(next.Set, func(c patch.Change) bool {
+					return slices.Contains(lacking, string(c.Path))
+				})
+			}
+			if len(next.Set) > 0 {
+				all = append(all, next)
+			}
+		}
+		return all
+	}
+	isSure := func(c *advice.Candidate) bool { return c.Result.Caveats.Catches() == nil }
+	isSolved := false
+	simulate := func(candidates []*advice.Candidate) error {
+		for _, c := range candidates {
+			if isSolved {
+				break
+			}
+			set := patchOf(changesOf(c))
+			outcome, err := run(set)
+			if lab.CannotRun(err) {
+				continue
+			} else if err != nil {
+				return err
+			}
+			s, err := load(set)
+			if err != nil {
+				return err
+			}
+			c.Settings, c.Result = new(s.AtPeak().ScaleLoad(outcome.Load)), new(*outcome.Strategy)
+			c.Result.Name = c.Name
+			c.Settings.RecordChanges(c.Result, set)
+			hasCatch := slices.ContainsFunc(changesOf(c), func(c change) bool { return c.Caveat != "" })
+			isSolved = c.Result.SLO.IsMet() && !hasCatch
+		}
+		return nil
+	}
+	original := new(advice.Candidate)
+	if err := simulate([]*advice.Candidate{original}); err != nil || original.Result == nil || isSolved {
+		return nil, err
+	}
+	ranked, err := advice.Explore(original, advice.Workbench{
+		Load:   func(c *advice.Candidate) (*scenario.Settings, error) { return load(c.Patch()) },
+		Run:    simulate,
+		Allows: func(p advice.Proposal) bool { return r.canUse(d, p, changesApplication) },
+	})
+	slices.SortStableFunc(ranked, func(a, b *advice.Candidate) int { return ranking.TrueFirst(isSure(a), isSure(b)) })
+	for _, c := range ranked {
+		helps := c.Result.SLO.IsMet() || c.Result.Improves && changesApplication
+		if helps && !c.Result.SkipsWork() && len(found) < most {
+			found = append(found, changesOf(c))
+		}
+	}
+	return found, err
+}
+
+// designSettings lists the settings that the review chooses itself.
+var designSettings = []patch.Path{
+	capacity.Primaries, "cluster.kind", "cluster.replicas", "cluster.zones", "cluster.placement", "cluster.machines",
+	"cluster.slots", "cluster.balance", "cluster.isolate", "node.io_threads",
+}
+
+// canUse reports whether p can be added to d. It must be allowed by the provider, leave the servers to the review, and
+// need neither an assumption about what callers read nor an operator's action.
+func (r *reviewer) canUse(d design, p advice.Proposal, changesApplication bool) bool {
+	isOutOfScope := func(c patch.Change) bool {
+		switch scenario.Takes(c.Path) {
+		case result.TakesEvent, result.TakesHardware:
+			return true
+		case result.TakesApplication, result.TakesWorkers:
+			return !changesApplication
+		}
+		return slices.ContainsFunc(designSettings, func(path patch.Path) bool { return path.Contains(c.Path) })
+	}
+	isKnown := slices.ContainsFunc(r.changesOf(d), func(c change) bool { return c.Name == p.Name })
+	return !isKnown && !p.IsQuestion && d.settings.Allows(p.Settings) && !slices.ContainsFunc(p.Settings, isOutOfScope)
+}

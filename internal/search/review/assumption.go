@@ -1,0 +1,271 @@
+package review
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"hotslot/internal/patch"
+	"hotslot/internal/run/experiment"
+	"hotslot/internal/run/lab"
+	"hotslot/internal/scenario"
+	"hotslot/internal/scenario/catalog"
+	"hotslot/internal/search/capacity"
+	"hotslot/internal/text"
+	"hotslot/result"
+	"hotslot/workloads"
+)
+
+// An assumption is an input that the user has not stated or cannot know, with the unfavorable end of its range.
+type assumption struct {
+	result.Assumption
+	set    patch.Patch   // the settings at that end; may be nil
+	demand result.Demand // the highest demand at that end; zero if it is the same
+
+	cell, needed *cell // see [result.Sensitivity]
+}
+
+// varyAssumptions lists the assumptions, and measures the peak of the plan at the unfavorable end of each.
+func (r *reviewer) varyAssumptions(ctx context.Context) error {
+	peak := duty{r.today, peakOf(r.phases)}
+	if r.plan != nil {
+		peak = r.plan.peak().duty
+	}
+	loaded, err := r.load(peak.strategy, r.patch(peak.design, peak.Demand))
+	if err != nil {
+		return err
+	}
+	in := inputs{loaded, &loaded.Strategies[0].Settings}
+	all := slices.Concat([]assumption{r.higherDemand(), in.cpuSpeed(), in.enhancedIO()}, in.traffic(), in.environment(),
+		r.omissions(peak))
+	r.assumptions = slices.DeleteFunc(all, func(a assumption) bool { return a.Name == "" })
+	for i := range r.assumptions {
+		if a := &r.assumptions[i]; a.Worse != "" && r.plan != nil {
+			if err := r.vary(ctx, a, peak); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}
+
+// vary sets the cells of an assumption about the given duty.
+func (r *reviewer) vary(ctx context.Context, a *assumption, s duty) (err error) {
+	if a.set != nil {
+		if s.approach, err = r.with(
+			s.approach,
+			change{Set: a.set},
+		); err != nil ||
+			r.node(s.approach, s.machine) == nil {
+			return nil // The extreme does not suit the scenario, as writes do not suit some types of keys.
+		}
+	}
+	demand := cmp.Or(a.demand, s.Demand)
+	c, err := r.measure(ctx, s.design, demand, capacity.Plain)
+	if err != nil || c.checks == nil {
+		return err
+	}
+	if a.cell = c; !c.hasMissed() {
+		return nil
+	}
+	phase := result.Phase{Demand: demand, Hours: scenario.HoursPerMonth}
+	q := question{families: []family{s.family}, phases: []result.Phase{phase}, replacesToday: true}
+	p, err := r.search(ctx, q, capacity.Plain)
+	if p != nil {
+		a.needed = r.find(p.stages[0].design, demand)
+	}
+	return err
+}
+
+// higherDemand returns the assumption that the forecast is right.
+func (r *reviewer) higherDemand() assumption {
+	const faster, higher = 4.0 / 3, 1.2
+	a := assumption{Assumption: result.Assumption{Name: "Forecast", Basis: result.Stated, Source: "a forecast"}}
+	f, peak := r.forecast, peakOf(r.phases)
+	if f.Grows() {
+		rate := cmp.Or(f.LoadGrowth, f.DataGrowth)
+		a.Value = text.Share.Short(rate) + " growth per month"
+		a.Worse = text.Share.Short(text.Round(faster*rate, 2)) + " growth instead of " + text.Share.Short(rate)
+		f.LoadGrowth, f.DataGrowth = text.Round(faster*f.LoadGrowth, 2), text.Round(faster*f.DataGrowth, 2)
+		if r.forecast.LoadGrowth != r.forecast.DataGrowth && min(f.LoadGrowth, f.DataGrowth) > 0 {
+			a.Worse = text.Share.Short(
+				f.LoadGrowth,
+			) + " growth in load and " + text.Share.Short(
+				f.DataGrowth,
+			) + " in data"
+		}
+		a.demand = peakOf(r.phasesOf(f))
+		return a
+	}
+	a.Value, a.Worse = text.Factor(peak.Load)+" today's load", text.Percent(higher-1)+" more load"
+	a.demand = result.Demand{Load: lab.RoundLoad(higher * peak.Load), Data: peak.Data}
+	if canGrowData(r.scenario) {
+		a.Value += " and " + text.Factor(peak.Data) + " its data"
+		a.Worse += " and data"
+		a.demand.Data = lab.RoundLoad(higher * peak.Data)
+	}
+	return a
+}
+
+// omissions returns the parts of the scenario that the runs of a duty change or leave out.
+func (r *reviewer) omissions(s duty) (all []assumption) {
+	add := func(applies bool, name, value string) {
+		if applies {
+			all = append(
+				all,
+				assumption{Assumption: result.Assumption{Name: name, Value: value, Basis: result.Unknown}},
+			)
+		}
+	}
+	add(!s.canSimulateFailover(), "Failures", s.settings.Provider()+" fails a single shard over by its own means, "+
+		"which we cannot simulate")
+	add(lab.EventsOff(r.settings) != nil, "The scenario's events", "turned off")
+	for _, w := range s.settings.Workloads {
+		add(w.IsClosedLoop(), "Load of "+w.Name, "a multiple of it has that many more workers, which may do less each")
+	}
+	for _, c := range scaled(s.scenario, result.Demand{Load: s.Load, Data: 1}) {
+		add(true, "Consumers of "+c.Path.Keys()[1], fmt.Sprint(c.Value, " at the peak, whose cost is not included"))
+	}
+	if c := r.find(s.design, s.Demand); c != nil && c.fidelity == capacity.Confirmed && c.checks.Passed() {
+		missesForks := s.settings.Node.SaveInterval() > s.settings.Duration && c.checks.Find(result.ForkRun) == nil
+		add(missesForks, "Forks for snapshots", "their pauses are not in the runs, which would have to last "+
+			text.Span(s.settings.Node.SaveInterval().Seconds()))
+		add(c.checks[0].NeededSeconds > 0 && c.checks.Find(result.ScheduleRun) == nil, "Rare commands and bursts",
+			"the runs have few of them; for more, set a duration of "+text.Span(c.checks[0].NeededSeconds))
+	}
+	return all
+}
+
+// inputs holds a scenario with one strategy, and the settings of that.
+type inputs struct {
+	*scenario.Scenario
+	*scenario.Settings
+}
+
+// written returns the first of the given settings that the scenario has.
+func (in inputs) written(paths ...patch.Path) (scenario.Written, bool) {
+	for _, path := range paths {
+		if w, ok := in.Written(in.Strategies[0].Name, path); ok {
+			return w, true
+		}
+	}
+	return scenario.Written{}, false
+}
+
+// guess returns the assumption for some settings that stand for each other, which have the given value by default. It
+// has no name if the scenario states one of them, and does not call it a guess.
+func (in inputs) guess(name, byDefault string, paths ...patch.Path) assumption {
+	w, ok := in.written(paths...)
+	if ok && w.Basis != result.Guessed {
+		return assumption{}
+	}
+	return assumption{
+		Assumption: result.Assumption{Name: name, Value: cmp.Or(w.Value, byDefault), Basis: result.Guessed},
+	}
+}
+
+// orWorse returns a with the unfavorable end of its range.
+func (a assumption) orWorse(worse string, set patch.Patch) assumption {
+	a.Worse, a.set = worse, set
+	return a
+}
+
+// cpuSpeed returns the assumption about the speed of the nodes, unless the scenario gives it for their type.
+func (in inputs) cpuSpeed() assumption {
+	node := &in.Node
+	a := in.guess(
+		"CPU speed",
+		"",
+		"node.costs.speed",
+		"node.costs.command",
+		"node.costs.connection",
+		"node.costs.event_loop",
+	)
+	speed := catalog.DefaultSpeed()
+	if node.Hardware != nil && node.Speed.Basis != catalog.Specified {
+		speed, a.Name, a.Basis = node.Speed, "CPU speed", result.Published
+	} else if node.Hardware != nil && node.Hardware.Speed.Basis == catalog.Specified {
+		return assumption{}
+	}
+	_, model := experiment.Describe(in.Scenario, in.Settings)
+	a.Value = text.Rate.Short(model.GetsPerSecond) + " per node for small GETs"
+	low := speed.Low / speed.Typical
+	set := patch.Set("node.costs.speed", text.Round(max(low**cmp.Or(node.Costs.Speed, new(1.0)), 0.001), 4))
+	if io := node.Costs.IOSpeedup; io != nil { // A speed alone would replace the node type's speedup.
+		set = set.Merge(capacity.SetIOSpeedup(*io))
+	}
+	return a.orWorse(text.Percent(1-low)+" slower CPUs", set)
+}
+
+// enhancedIO returns the assumption about the I/O speedup of the node type, if that is an estimate.
+func (in inputs) enhancedIO() assumption {
+	if a := capacity.EnhancedIO(&in.Node); a != nil {
+		return assumption{Assumption: *a, set: capacity.SetIOSpeedup(in.Node.IOSpeedup.Low)}
+	}
+	return assumption{}
+}
+
+// traffic returns the assumptions about the clients and their workloads.
+func (in inputs) traffic() []assumption {
+	const times = 20 // Each process batches less if there are more.
+	processes := min(times*in.Client.Processes, 1000)
+	library := in.guess("Client library", "an ideal one", "client.library")
+	if needsIdealClient(in.Settings) { // Real ones can take much longer to recover.
+		library.Basis = result.Unknown
+		library.Value = "we assumed one that times out after " + text.Seconds(idealTimeout.Seconds()) +
+			" and follows a failover; set client.library to test yours"
+	}
+	all := []assumption{
+		in.guess("Client processes", fmt.Sprint(in.Client.Processes), "client.processes").
+			orWorse(text.Plural(processes, "client process"), patch.Set("client.processes", processes)),
+		library,
+	}
+	for _, w := range in.Workloads {
+		if w.Kind != workloads.KindKeys || w.PartOf != "" || w.Count <= 1 {
+			continue
+		}
+		at, of := patch.Workload(w.Name).Join, " of "+w.Name
+		halfWrites := patch.Set(patch.Key("get"), 0.5).Set(patch.Key("set"), 0.5)
+		all = append(all,
+			in.guess("Value size"+of, text.Bytes.Short(float64(w.ValueSize)), at("value_size"), at("value_sizes")).
+				orWorse("values 4 times as large in "+w.Name, patch.Set(at("value_size"), 4*w.ValueSize)),
+			in.guess("Commands"+of, "only reads", at("mix")).
+				orWorse("50% writes in "+w.Name, patch.Set(at("mix"), halfWrites)),
+			in.guess("Key popularity"+of, "uniform", at("popularity"), at("weights"), at("tag_weights")).
+				orWorse("typical skew (Zipf 0.9) in "+w.Name, patch.Set(at("popularity"), "zipf(0.9)")))
+	}
+	return all
+}
+
+// environment returns the assumptions about the network and the servers.
+func (in inputs) environment() []assumption {
+	network := &in.Network
+	latency := in.guess("One-way latency", text.Seconds(network.Latency.Mean().Seconds()),
+		"network.latency", "network.zone_latency")
+	if _, isStated := in.written("network.latency"); isStated {
+		high := network.Latency.Mean()
+		for _, between := range slices.Concat(network.ZoneLatency...) {
+			high = max(high, between.Mean())
+		}
+		high = (2 * high).Round(time.Microsecond)
+		latency = latency.orWorse("a latency of "+text.Seconds(high.Seconds()), patch.Set("network.latency", high))
+	}
+	all := []assumption{latency, in.guess("Persistence", "no snapshots and no AOF", "node.save", "node.appendonly")}
+	if in.Cluster.Zones > 1 {
+		all = append(all, in.guess("Zones of the clients", "spread over all zones", "client.zones"))
+	}
+	if timeout, path := in.FailureTimeout(); path != "" {
+		all = append(all, in.guess("Failure timeout", text.Seconds(timeout.Seconds()), path))
+	}
+	var unlimited []string
+	if in.Node.Maxmemory == 0 {
+		unlimited = append(unlimited, "memory")
+	}
+	if network.NodeBandwidth == 0 {
+		unlimited = append(unlimited, "bandwidth")
+	}
+	return append(all, in.guess(text.Capitalize(strings.Join(unlimited, " and ")), "unlimited"))
+}

@@ -1,0 +1,207 @@
+package review
+
+import (
+	"context"
+	"errors"
+	"slices"
+
+	"hotslot/internal/metric"
+	"hotslot/internal/patch"
+	"hotslot/internal/run/lab"
+	"hotslot/internal/scenario"
+	"hotslot/internal/search/capacity"
+	"hotslot/result"
+	"hotslot/sim/client"
+)
+
+// A usage holds an amount for each of [result.NodeResources].
+type usage [3]float64
+
+// The indexes of a usage.
+const (
+	cpu = iota
+	memory
+	bandwidth
+)
+
+// A duty is a design under one demand.
+type duty struct {
+	design
+	result.Demand
+}
+
+// A cell is a duty with its most thorough runs so far.
+type cell struct {
+	duty
+	fidelity capacity.Fidelity
+	checks   result.Checks // nil if the scenario rules the design out
+
+	strain usage // see [reviewer.strain]
+	use    usage // see [result.Cell.Use]
+}
+
+// A table holds the cells of a review, in the order in which they were first measured.
+type table struct{ cells []*cell }
+
+// find returns the cell of a design under a demand, or nil.
+func (t *table) find(d design, demand result.Demand) *cell {
+	if i := slices.IndexFunc(t.cells, func(c *cell) bool { return c.duty == duty{d, demand} }); i >= 0 {
+		return t.cells[i]
+	}
+	return nil
+}
+
+// hasMissed reports whether c shows that its design is too small. A run that is too short to decide does not.
+func (c *cell) hasMissed() bool {
+	if c.checks == nil {
+		return true
+	}
+	slo := &c.checks.Deciding().SLO
+	return slo.Verdict == result.Fail || !slo.IsMet() && len(slo.Unfinished) == 0 && !slo.DependsOnStart()
+}
+
+// isPlain reports whether c has plain runs.
+func (c *cell) isPlain() bool { return c.checks != nil && c.fidelity != capacity.Estimated }
+
+// rejectsWrites reports whether the data of c does not fit, and cannot be evicted.
+func (c *cell) rejectsWrites() bool {
+	return c.use[memory] > 1 && slices.ContainsFunc(c.checks[0].SLO.With(result.Fail), func(t result.Threshold) bool {
+		return t.Quantity.Metric == metric.MemoryTimeToFull
+	})
+}
+
+// breaksDown reports whether c misses a limit that is about more than headroom.
+func (c *cell) breaksDown() bool {
+	return c.checks != nil && slices.ContainsFunc(c.checks.Deciding().SLO.With(result.Fail),
+		func(t result.Threshold) bool { return t.Resource() == "" })
+}
+
+// query returns the question of whether d meets the limits under a demand.
+func (r *reviewer) query(d design, demand result.Demand, f capacity.Fidelity) capacity.Query {
+	q := capacity.Query{
+		Strategy: d.strategy,
+		Patch:    r.patch(d, demand),
+		Load:     demand.Load,
+		AtPeak:   true,
+		Headroom: capacity.Headroom{CPU: r.limits[cpu], Memory: r.limits[memory], Network: r.limits[bandwidth]},
+		Fidelity: f,
+	}
+	if f == capacity.Estimated { // Its sample of the keys overstates the fullest primary.
+		q.Headroom.Memory = 0
+	}
+	return q
+}
+
+// measure returns the cell of d under a demand, with runs of at least the given fidelity unless simpler ones have
+// missed. Errors are those of [capacity.Searcher.Check], except that an invalid design gives a cell that has missed.
+func (r *reviewer) measure(ctx context.Context, d design, demand result.Demand, f capacity.Fidelity) (*cell, error) {
+	c := r.find(d, demand)
+	if c != nil && (c.fidelity <= f || c.hasMissed() && c.fidelity != capacity.Estimated) {
+		return c, nil
+	}
+	if err := r.measureSlots(d.approach); err != nil {
+		return nil, err
+	}
+	checks, err := r.check(ctx, d, r.query(d, demand, f))
+	if lab.CannotRun(err) && !lab.IsTooLarge(err) && d != r.today {
+		checks = nil
+	} else if err != nil {
+		return nil, err
+	}
+	if c == nil {
+		c = new(cell)
+		r.cells = append(r.cells, c)
+	}
+	*c = cell{duty: duty{d, demand}, fidelity: f, checks: checks, strain: r.strain(d, demand), use: useIn(checks)}
+	return c, nil
+}
+
+// check returns the runs of q, and a run without the nodes of one zone if that leaves the others with more to do.
+func (r *reviewer) check(ctx context.Context, d design, q capacity.Query) (result.Checks, error) {
+	checks, err := r.searcher.Check(ctx, q)
+	set := d.withZoneDown()
+	if err != nil || set == nil {
+		return checks, err
+	}
+	q.Patch, q.Fidelity = q.Patch.Merge(set), max(q.Fidelity, capacity.Normal)
+	down, err := r.searcher.Check(ctx, q)
+	if errors.As(err, new(scenario.Errors)) { // Writes need the lost replicas, which the failure test shows.
+		return checks, nil
+	} else if err != nil {
+		return nil, err
+	}
+	down[0].Kind, down[0].Run.Name = result.ZoneDownRun, string(result.ZoneDownRun)
+	return slices.Insert(checks, 1, down[0]), nil
+}
+
+// survivingReplicas returns the replicas that the shard with the fewest has after the loss of a zone and the failovers.
+func (d design) survivingReplicas() int {
+	nodes, zones := 1+d.replicaCount(), max(fewestZones(d.settings), d.zones())
+	return max(0, d.replicaCount()-(nodes+zones-1)/zones)
+}
+
+// withZoneDown returns the patch that removes as many nodes from d as the loss of a zone does. It returns nil if that
+// adds no work to any other node, because replicas serve no reads and every node has its own machine.
+func (d design) withZoneDown() patch.Patch {
+	s := d.settings
+	if d.replicaCount() == 0 || !s.ReadsFromReplicas() && s.Cluster.Machines == 0 {
+		return nil
+	}
+	set := patch.Set("cluster.replicas", d.survivingReplicas())
+	if s.Cluster.Machines > 0 {
+		zones := max(fewestZones(d.settings), d.zones())
+		set = set.Set("cluster.machines", max(1, d.machines()*(zones-1)/zones))
+	}
+	if len(s.Cluster.Placement) > 0 {
+		set = set.Set("cluster.placement", patch.Default)
+	}
+	if d.survivingReplicas() == 0 {
+		set = set.Merge(
+			readFrom(s, client.FromPrimary, func(w *scenario.Workload) bool { return w.ReadFrom.UsesReplicas() }),
+		)
+		set = set.Set("client.read_from", client.FromPrimary)
+	}
+	return set
+}
+
+// readFrom returns the patch that applies a policy for reads to the workloads of s that match.
+func readFrom(s *scenario.Settings, policy client.ReadFrom, matches func(*scenario.Workload) bool) (set patch.Patch) {
+	for i := range s.Workloads {
+		if w := &s.Workloads[i]; matches(w) {
+			set = set.Set(patch.Workload(w.Name).Join("read_from"), policy)
+		}
+	}
+	return set
+}
+
+// useIn returns the demand on each resource in those of the runs to which the limits on headroom apply.
+func useIn(checks result.Checks) (use usage) {
+	for _, c := range checks {
+		if slices.Contains([]result.CheckKind{result.SnapshotRun, result.MarginRun, result.ForkRun}, c.Kind) {
+			continue
+		}
+		// A saturated resource shows only the part of the demand that it has served.
+		demand := func(used float64) float64 {
+			if c.Strategy.Overloaded && used >= lab.Saturated {
+				return used * capacity.OverloadRatio(c.Strategy)
+			}
+			return used
+		}
+		use[cpu] = max(use[cpu], demand(c.CPU))
+		use[memory] = max(use[memory], c.Memory)
+		use[bandwidth] = max(use[bandwidth], demand(c.Network))
+	}
+	return use
+}
+
+// meaningfulUse returns the use of c without the resources that look idle only because another has run out.
+func (c *cell) meaningfulUse() usage {
+	use := c.use
+	isSaturated := max(use[cpu], use[bandwidth]) >= lab.Saturated && c.checks[0].Strategy.Overloaded
+	for _, i := range []int{cpu, bandwidth} {
+		if c.rejectsWrites() || isSaturated && use[i] < lab.Saturated {
+			use[i] = 0
+		}
+	}
+	return use
+}
