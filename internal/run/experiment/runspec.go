@@ -446,9 +446,9 @@ func (p *runSpec) assemble(seed uint64, dumps []cluster.Dump, cuts []sim.Time) (
 		Duration: s.Duration, StopAt: p.stopAt,
 		Dumps:  dumps,
 		Gossip: s.Cluster.Gossip, Version: s.Cluster.Version, Control: s.Cluster.Config,
-		Sentinel: s.Cluster.SentinelConfig,
+		Sentinel:  s.Cluster.SentinelConfig,
 		Placement: s.Cluster.NodePlacement(),
-		Keys: p.keys, Scripts: p.scripts(), LoadRisesAt: new(s.LoadRisesAt()), PoolSizes: p.poolSizes,
+		Keys:      p.keys, Scripts: p.scripts(), LoadRisesAt: new(s.LoadRisesAt()), PoolSizes: p.poolSizes,
 		KeySets: p.keySets, KeyRates: p.keyRates(s.InitialRate), SustainedRates: p.keyRates(s.SustainedRate),
 	}
 	c.Node.ExtraData = s.Cluster.ExtraData
