@@ -24,7 +24,7 @@ func (m *Main) learnCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "learn [LESSONS]",
 		Short: "Open interactive lessons in the browser",
-		Long: `Open twelve short interactive lessons and three diagnosis exercises about Redis
+		Long: `Open short interactive lessons, a playground and diagnosis exercises about Redis
 Cluster in the browser. Their pictures and numbers come from simulated runs. The
 page is a single file that works offline.
 

@@ -40,18 +40,18 @@ type Lesson struct {
 	ID         string           `json:"id"`      // name in URLs
 	Version    string           `json:"version"` // hash of the lesson's files; saved progress applies to one version
 	Title      string           `json:"title"`
-	IsExercise bool             `json:"-"`
-	Steps      []*Step          `json:"-"`        // the first is the introduction, which has no title
-	Figures    []*figure.Figure `json:"figures"`  // the figures of all steps, in order
-	File       string           `json:"file"`     // name of the scenario file
-	Scenario   string           `json:"scenario"` // contents of the scenario file
+	IsExercise bool             `json:"is_exercise"` // each step is hidden until the ones before it are solved
+	Steps      []*Step          `json:"-"`           // the first is the introduction, which has no title
+	Figures    []*figure.Figure `json:"figures"`     // the figures of all steps, in order
+	File       string           `json:"file"`        // name of the scenario file
+	Scenario   string           `json:"scenario"`    // contents of the scenario file
 }
 
 // A Step is a section of a lesson.
 type Step struct {
-	Title     string
-	Blocks    []Block
-	IsSpoiler bool // hidden until the reader solves the exercise or gives up
+	Name   string // in URLs; empty for the introduction
+	Title  string
+	Blocks []Block
 }
 
 // A Block is a part of a step. Exactly one of its fields is set.
@@ -73,10 +73,13 @@ type TerminalCall struct {
 	Node, Command, Output string
 }
 
-// A Quiz is a multiple-choice question.
+// A Quiz is a question whose answer the reader chooses or types.
 type Quiz struct {
 	Question template.HTML
 	Choices  []Choice
+
+	// Otherwise is the feedback for a typed answer that matches no choice. If it is empty, the choices are shown.
+	Otherwise template.HTML
 }
 
 // A Choice is a possible answer to a quiz, with the feedback that it gets.

@@ -4,7 +4,7 @@
 // directory. Its text contains placeholders such as {{p99}}, and fenced TOML blocks that
 // describe figures, terminals and quizzes. [Build] simulates whatever these need, so the
 // text cannot disagree with the simulator. The format is described in
-// docs/guides/teach.md.
+// docs/guides/write-lessons.md.
 package lessons
 
 import (
@@ -23,6 +23,7 @@ import (
 	"strconv"
 	"strings"
 	"sync"
+	"unicode"
 
 	"github.com/BurntSushi/toml"
 	"github.com/yuin/goldmark"
@@ -183,15 +184,29 @@ func (b *builder) build(ctx context.Context) (err error) {
 	return nil
 }
 
+// headingSyntax splits a heading into its title and the name, if any, that follows it as in "Title {#name}".
+var headingSyntax = regexp.MustCompile(`(?s)^(.*?)(?:\s+\{#([\w-]+)\})?$`)
+
+// beginStep adds a step with the given heading. Unless that names the step, the name is made from its title.
+func (b *builder) beginStep(heading string) error {
+	match := headingSyntax.FindStringSubmatch(heading)
+	words := strings.FieldsFunc(match[1], func(r rune) bool { return !unicode.IsLetter(r) && !unicode.IsDigit(r) })
+	name := cmp.Or(match[2], strings.ToLower(strings.Join(words, "-")))
+	if slices.ContainsFunc(b.Steps, func(s *page.Step) bool { return s.Name == name }) {
+		return errors.New("this step needs a name of its own. End its heading with one, such as {#split}")
+	}
+	title, err := b.runs.Fill(match[1], figuresim.Variant{}, nil)
+	b.Steps = append(b.Steps, &page.Step{Name: name, Title: title})
+	return err
+}
+
 // plainText returns the source text of a heading or code block.
 func (b *builder) plainText(n ast.Node) string { return string(n.Lines().Value(b.source)) }
 
 // add adds a top-level Markdown element to the lesson.
 func (b *builder) add(n ast.Node) error {
 	if heading, ok := n.(*ast.Heading); ok && heading.Level <= 2 {
-		title, err := b.runs.Fill(b.plainText(n), figuresim.Variant{}, nil)
-		b.Steps = append(b.Steps, &page.Step{Title: title, IsSpoiler: b.IsExercise})
-		return err
+		return b.beginStep(b.plainText(n))
 	}
 	kind, err := b.blockKind(n)
 	if err != nil {
@@ -204,7 +219,7 @@ func (b *builder) add(n ast.Node) error {
 	case "figure":
 		if block.Figure, err = b.runs.Figure(b.plainText(n)); err == nil {
 			b.Figures = append(b.Figures, block.Figure)
-			b.IsExercise = b.IsExercise || block.Figure.IsGoal
+			b.IsExercise = b.IsExercise || block.Figure.HasFixes
 		}
 	case "terminal":
 		block.Terminal, err = decodeAndBuild(b.plainText(n), b.terminal)
@@ -271,6 +286,7 @@ type quizSpec struct {
 		Text, Feedback string
 		Correct        bool
 	}
+	Otherwise string // if set, the reader types the answer, and this is the feedback if it matches no choice
 }
 
 func (b *builder) quiz(spec *quizSpec) (*page.Quiz, error) {
@@ -280,7 +296,7 @@ func (b *builder) quiz(spec *quizSpec) (*page.Quiz, error) {
 		errs = append(errs, err)
 		return out
 	}
-	quiz := &page.Quiz{Question: render(spec.Question)}
+	quiz := &page.Quiz{Question: render(spec.Question), Otherwise: render(spec.Otherwise)}
 	for _, c := range spec.Choice {
 		if c.Text == "" || c.Feedback == "" {
 			return nil, errors.New("each [[choice]] needs a text, and feedback that explains why it is right or wrong")

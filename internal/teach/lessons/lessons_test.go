@@ -4,6 +4,8 @@ import (
 	"context"
 	"errors"
 	"io/fs"
+	"os"
+	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
@@ -67,6 +69,14 @@ func TestAnimations(t *testing.T) {
 	}
 }
 
+func TestSlowCommandIsNamed(t *testing.T) {
+	view := builtinFigure(t, "big", 0).Views[0]
+	notes := view.Nodes[0].Notes
+	if len(notes) != 2 || notes[0].Text != "runs HGETALL" || notes[1].Tick-notes[0].Tick < view.Animation.Ticks/2 {
+		t.Errorf("the notes of primary 0 are %v, want HGETALL for most of the animation", notes)
+	}
+}
+
 func TestThreadExecutesOneRequestAtATime(t *testing.T) {
 	a := builtinFigure(t, "thread", 1).Views[0].Animation
 	var executions [][2]int
@@ -120,8 +130,8 @@ func TestQueuesGrowQuickly(t *testing.T) {
 // placeholders, which cannot disagree with the simulator.
 func TestNoLiteralMeasurements(t *testing.T) {
 	notProse := regexp.MustCompile(
-		"(?m)" + `^(for|from|play_for|at|set|values|goal|max|initial) +=.*$|set = \[.*\]|at = "\w+"|` +
-			"`[^`\n]+`",
+		"(?m)" + `^(for|from|play_for|at|set|values|until|max|initial) +=.*$|set = \[.*\]|at = "\w+"|` +
+			`^text += "\d+"$|` + "^```sh[^`]*```|`[^`\n]+`",
 	)
 	measurement := regexp.MustCompile(`\d ?(%|[nuµm]?s\b|k\b|ops|/s|seconds?|times)|\d{3}`)
 	names, _ := fs.Glob(Builtin(), "*.md")
@@ -139,7 +149,7 @@ func TestNoLiteralMeasurements(t *testing.T) {
 // TestTermsAreDefinedFirst checks that the built-in lessons introduce each term, in bold,
 // before any other text or figure uses it.
 func TestTermsAreDefinedFirst(t *testing.T) {
-	notShown := regexp.MustCompile(`(?m)^(#|(strategy|set|setting|nodes|series|until|too_late|grep) +=).*$`)
+	notShown := regexp.MustCompile(`(?m)^(#|(strategy|set|setting|nodes|series|until|grep) +=|hints\.).*$`)
 	var course string
 	names, _ := fs.Glob(Builtin(), "*.md")
 	for _, name := range names {
@@ -149,9 +159,39 @@ func TestTermsAreDefinedFirst(t *testing.T) {
 	course = strings.Join(strings.Fields(strings.ToLower(course)), " ")
 	for _, term := range []string{"node", "primary", "hash slot", "hash tag", "hot slot", "hot key", "throughput",
 		"latency", "p99", "offered load", "saturated", "replica", "stale read", "round trip", "replication lag",
-		"failover", "pfail", "node timeout", "slot map", "topology refresh", "redirect", "cache miss"} {
+		"failover", "pfail", "node timeout", "slot map", "topology refresh", "redirect", "cache miss",
+		"crossslot", "big key", "slow log"} {
 		if i := strings.Index(course, term); i < 0 || !strings.HasSuffix(course[:i], "**") {
 			t.Errorf("%q is used before it is defined: %q", term, course[max(0, i-40):i+40])
+		}
+	}
+}
+
+// Teachers put the addresses of steps on their slides, so testdata/addresses.txt may only grow. Links between
+// the lessons, and from the guide for teachers, must lead to one of them.
+func TestAddresses(t *testing.T) {
+	tier.Slow(t) // building the lessons simulates every figure
+	all, err := builtinLessons()
+	if err != nil {
+		t.Fatal(err)
+	}
+	var addresses []string
+	for _, lesson := range all {
+		for _, step := range lesson.Steps {
+			addresses = append(addresses, strings.TrimSuffix("#"+lesson.ID+"/"+step.Name, "/"))
+		}
+	}
+	files, _ := filepath.Glob("../../../scenarios/lessons/*.md")
+	link := regexp.MustCompile("(?m)(?:^|\\]\\(|`)(#[a-z][\\w/-]*)")
+	for _, file := range append(files, "testdata/addresses.txt", "../../../docs/guides/teach.md") {
+		source, err := os.ReadFile(file)
+		if err != nil {
+			t.Fatal(err)
+		}
+		for _, match := range link.FindAllStringSubmatch(string(source), -1) {
+			if !slices.Contains(addresses, match[1]) {
+				t.Errorf("%s: there is no step %s", file, match[1])
+			}
 		}
 	}
 }
@@ -267,7 +307,7 @@ func TestText(t *testing.T) {
 
 func TestErrors(t *testing.T) {
 	block := func(kind, body string) string { return "```toml " + kind + "\n" + body + "\n```" }
-	const fixes = "type = 'load'\ngoal = ['p50 < 1ms']\n[[control]]\nlabel = 'Fix'\n"
+	const fixes = "type = 'load'\ngoal = [{until = 'p50 < 1ms', hint = 'a'}]\n[[control]]\nlabel = 'Fix'\n"
 	for _, tt := range []struct{ source, want string }{
 		{"{{p98}}", `1-a.md:3: "p98": unknown metric`},
 		{"{{p99{workload: b}}}", `unknown workload`},
@@ -283,6 +323,11 @@ func TestErrors(t *testing.T) {
 		{block("figure", fixes+"values = [1, 2]"), "a [[control]] needs"},
 		{block("figure", fixes+"option = [{label = 'a', works = true}, {label = 'b', strategy = 'far', works = true}]"),
 			`option "b" has works = true, but the simulation shows the opposite`},
+		{block("figure", fixes+"option = [{label = 'a'}, {label = 'b', strategy = 'far'}]"), "miss its goals at first"},
+		{block("figure", fixes+"option = [{label = 'a', strategy = 'far'}, {label = 'b', strategy = 'far'}]"),
+			"meet them with some other option"},
+		{block("figure", "type = 'load'\ngoal = [{until = 'p50 < 1ms'}]"), "needs a hint"},
+		{"## One {#a}\n\n## A", "1-a.md:5: this step needs a name of its own"},
 		{"## {{p98}}", `1-a.md:3: "p98": unknown metric`},
 		{"```figure\ntype = 'load'\n```", "begin this block with ```toml figure"},
 		{"```tom quiz\n```", "begin this block with ```toml quiz"},

@@ -10,6 +10,8 @@ type Cluster struct {
 	HasFaults bool     `json:"has_faults"` // the reader can kill, isolate and restore nodes
 	Send      []string `json:"send"`       // commands that the reader can send, such as "GET cart:1"
 
+	Start time.Duration `json:"start"` // when the reader takes over, after the author's setup
+
 	Tasks    []string `json:"tasks"`    // what the reader has to achieve, in order
 	Solved   string   `json:"solved"`   // shown when all tasks are done
 	Solution []Action `json:"solution"` // one way to get there
@@ -26,7 +28,7 @@ type Action struct {
 const (
 	Kill    = "kill"
 	Isolate = "isolate" // cut the node off from every other node, but not from the client
-	Restore = "restore" // reconnect the node if it is isolated, and restart it with its data if it is down
+	Restore = "restore" // reconnect the node if it is isolated, and restart it if it is down
 	Send    = "send"    // make the client send a command
 	Migrate = "migrate" // take the step that [Frame.Tool] offers
 )
@@ -58,7 +60,7 @@ type Part struct {
 	Length time.Duration `json:"length"`
 }
 
-// A Hint tells a reader who has missed the moment for a task what to do. It lasts until that task is done.
+// A Hint tells a reader who has taken a wrong turn what to do. It lasts until that task is done.
 type Hint struct {
 	At   time.Duration `json:"at"`
 	Task int           `json:"task"` // index in [Cluster.Tasks]

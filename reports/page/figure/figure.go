@@ -11,11 +11,13 @@ type Figure struct {
 	Controls []Control `json:"controls"`
 	Views    []*View   `json:"views"`
 
-	Keys   []string `json:"keys,omitempty"`    // hash: the initial keys
-	Hide   []string `json:"hide,omitempty"`    // requests: the parts to leave out, "cpu" or "replies"
-	Title  string   `json:"title,omitempty"`   // curve: the name of the metric
-	Unit   string   `json:"unit,omitempty"`    // curve: the unit of the metric, as in a result
-	IsGoal bool     `json:"is_goal,omitempty"` // the options are possible fixes in an exercise
+	Keys  []string `json:"keys,omitempty"`  // hash: the initial keys
+	Hide  []string `json:"hide,omitempty"`  // requests: the parts to leave out, "cpu" or "replies"
+	Title string   `json:"title,omitempty"` // curve: the name of the metric
+	Unit  string   `json:"unit,omitempty"`  // curve: the unit of the metric, as in a result
+
+	HasTask  bool `json:"has_task,omitempty"`  // the reader has something to solve
+	HasFixes bool `json:"has_fixes,omitempty"` // the options are possible fixes in an exercise
 
 	Cluster *Cluster `json:"cluster,omitempty"`
 	Live    *Live    `json:"live,omitempty"`
@@ -29,14 +31,13 @@ type Live struct {
 	Stepped  bool      `json:"stepped"`   // the slider changes the run from the moment shown, not from its start
 	MaxAdded int       `json:"max_added"` // number of primaries that the reader can add
 	Send     []string  `json:"send"`      // keys that the reader can request
-	HasGoal  bool      `json:"has_goal"`  // the reader has a task; see View.Works
 }
 
 // A Placement shows how the offered load is divided among the primaries. Loads are in operations per second.
 type Placement struct {
 	Tenants   []Tenant `json:"tenants"`
 	OtherLoad float64  `json:"other_load"` // of the remaining workloads
-	// Sharing is the number of primaries that divide the other slots evenly. Any further ones were added empty.
+	// Sharing is the number of primaries that divide the other slots evenly. Any further ones have been added empty.
 	Sharing  int     `json:"sharing"`
 	Capacity float64 `json:"capacity"` // the busiest primary's command rate, divided by its utilization
 }
@@ -51,7 +52,6 @@ type Tenant struct {
 // A Slot is a hash slot that the reader can move.
 type Slot struct {
 	Number int `json:"number"`
-	Owner  int `json:"-"`    // number of the primary
 	Home   int `json:"home"` // number of the primary that owns it unless the reader has moved it
 }
 
@@ -67,7 +67,8 @@ type Control struct {
 type View struct {
 	Caption string      `json:"caption"`
 	Stats   [][2]string `json:"stats,omitempty"` // names and formatted values
-	Works   bool        `json:"works,omitempty"` // the run meets the figure's goal
+	Works   bool        `json:"works,omitempty"` // the run meets the figure's goals
+	Hint    string      `json:"hint,omitempty"`  // why it does not
 
 	Primaries int        `json:"primaries"`
 	Placement *Placement `json:"placement,omitempty"`

@@ -2,7 +2,7 @@
 // empty report. The URL fragment selects what is shown:
 //
 //   #counter          a lesson
-//   #counter/2        a step of a lesson
+//   #counter/split    a step of a lesson
 //   #report=counter   the full report for a lesson's scenario
 
 import { byId } from "./dom.js";

@@ -8,8 +8,9 @@ import { fileURLToPath, pathToFileURL } from "node:url";
 import { gunzipSync } from "node:zlib";
 import axeCore from "axe-core";
 import { chromium } from "playwright-core";
-import { ClusterDriver, recordExchanges, WALKTHROUGHS } from "./cluster.js";
+import { ClusterDriver, recordExchanges, stepAt, WALKTHROUGHS } from "./cluster.js";
 import { checkLayout, completeLesson, timeControls } from "./lessons.js";
+import { ANSWERS, answer } from "./tasks.js";
 
 // These tests generate pages with the simulate command and use them in Chromium. See ../README.md.
 
@@ -506,12 +507,12 @@ const SCREENS = [
   { width: 360, height: 740 },
 ];
 
-test("every lesson and exercise can be completed", async () => {
+test("every option, tool and quiz of the lessons works, and fits on the screen", async () => {
   const page = await open("lessons", { reducedMotion: "reduce", bypassCSP: true });
   await page.addScriptTag({ content: axeCore.source });
   await page.exposeFunction("cpuMillis", await cpuClock(page));
   const lessons = contentOf(readFileSync(pageFile("lessons"), "utf8"));
-  assert.equal(lessons.length, 15);
+  assert.equal(lessons.length, 19);
   for (const [i, { id }] of lessons.entries()) {
     // Alternate between a light desktop and a dark phone, and check the layout on every screen.
     await page.emulateMedia({ colorScheme: i % 2 ? "light" : "dark" });
@@ -524,6 +525,32 @@ test("every lesson and exercise can be completed", async () => {
     }
     assert.deepEqual(await accessibilityViolations(page), [], id);
     if (i + 1 < lessons.length) await article.locator("[rel=next]").press("Enter");
+  }
+});
+
+test("every task can be solved, and a typical wrong answer gets a reason", async () => {
+  const page = await open("lessons", { reducedMotion: "reduce" });
+  const TASK = ":is(figure[data-fact], .quiz:has(form))";
+  const addresses = await page
+    .locator(TASK)
+    .evaluateAll((tasks) =>
+      tasks.map(
+        (task) => `${task.closest("article").dataset.lesson}/${task.closest("section").dataset.step}`,
+      ),
+    );
+  assert.deepEqual(addresses.sort(), Object.keys({ ...ANSWERS, ...WALKTHROUGHS }).sort());
+
+  for (const [address, [wrong, reason, right]] of Object.entries(ANSWERS)) {
+    await page.evaluate((hash) => location.assign(hash), `#${address.split("/")[0]}`);
+    const step = stepAt(page, address);
+    const refusal = await answer(step.locator(TASK), wrong);
+    assert.ok(!refusal.isSolved && reason.test(refusal.text), `${address}: ${refusal.text}`);
+    // An exercise shows its next step only now.
+    const isExercise = (await step.locator("~ .give-up").count()) > 0;
+    const next = step.locator("+ section");
+    assert.equal(await next.isHidden(), isExercise, address);
+    const { isSolved, text } = await answer(step.locator(TASK), right);
+    assert.ok(isSolved && (await next.isVisible()), `${address}: ${text}`);
   }
 });
 
@@ -550,14 +577,15 @@ test("progress in the lessons survives a reload until it is reset", async () => 
   await visit("customer");
   await shown(".give-up").click();
   await visit("checkout");
-  await shown("button:has-text('key:0 to')").click();
+  await answer(shown(".quiz"), ANSWERS["checkout/investigate"][2]);
+  await shown("button:has-text('Read from replicas')").click();
 
   await page.goto(page.url().split("#")[0]);
   await waitUntilReady(page);
   assert.match(page.url(), /#checkout$/);
   assert.deepEqual(await finishedLessons(page), ["#stale", "#checkout"]);
   assert.match(await shown("figure .feedback:visible").innerText(), /^Fixed/);
-  assert.equal(await shown(":is(.spoiler[hidden], .give-up)").count(), 0);
+  assert.equal(await shown(":is(section[hidden], .give-up:visible)").count(), 0);
   await visit("customer");
   await page.locator("[data-lesson=customer] .takeaway").waitFor();
   await visit("stale");
@@ -609,7 +637,7 @@ test("a typed key gets the same slot as in the simulator", async () => {
 
 test("an animation plays unless motion is reduced, and steps in both directions", async () => {
   for (const reducedMotion of ["no-preference", "reduce"]) {
-    const page = await open("lessons", { fragment: "#thread/1", reducedMotion });
+    const page = await open("lessons", { fragment: "#thread/queue", reducedMotion });
     const figure = page.locator("[data-lesson=thread] figure").nth(1);
     const press = (name) => figure.getByRole("button", { name }).press("Enter");
     const frame = () => figure.locator("svg").first().innerHTML();
@@ -656,7 +684,7 @@ test("the reader can drag the load and send a request", async () => {
   await figure.getByLabel("Simulated time").fill("100");
   assert.match(
     await send("cart:2"),
-    /takes [4-6]\d(\.\d)?\sms. It waits in the clients, with [\d,]{4,} more for primary 2/,
+    /takes ([5-9]|1[01])(\.\d+)?\sms. It waits in the clients, with \d{3} more for primary 2/,
   );
   await figure.getByLabel("Simulated time").fill("200");
   assert.equal(await figure.locator(".picture > div .marker.own").count(), 1); // It is still waiting.
@@ -678,7 +706,7 @@ async function queueAt(figure, position) {
 }
 
 test("a queue that keeps growing does not start over", async () => {
-  const page = await open("lessons", { fragment: "#incident/3" });
+  const page = await open("lessons", { fragment: "#incident/queue" });
   const figure = page.locator("[data-lesson=incident] figure").nth(3);
   const [early, late] = [await queueAt(figure, 1), await queueAt(figure, 199)];
   assert.ok(early > 1000 && late > early + 100, `${early} requests wait at first, and ${late} at the end`);
@@ -690,7 +718,7 @@ test("a queue that keeps growing does not start over", async () => {
 });
 
 test("lowering the load drains the queue that is there", async () => {
-  const page = await open("lessons", { fragment: "#thread/1", reducedMotion: "reduce" });
+  const page = await open("lessons", { fragment: "#thread/queue", reducedMotion: "reduce" });
   const figure = page.locator("[data-lesson=thread] figure").nth(1);
   const before = await queueAt(figure, 150);
   await figure.getByLabel("Offered load").fill("1");
@@ -763,42 +791,41 @@ test("every task of the cluster figures can be solved, and a native engine shows
   const engine = path.join(directory, "engine");
   execFileSync("go", ["build", "-o", engine, "./internal/engine"], { cwd: repository });
   const times = [];
-  for (const [lesson, walkthroughs] of Object.entries(WALKTHROUGHS)) {
-    const page = await openClusterLesson(lesson);
-    assert.equal(await page.locator(`[data-lesson=${lesson}] figure.cluster`).count(), walkthroughs.length);
-    for (const [i, steps] of walkthroughs.entries()) {
-      const cluster = new ClusterDriver(page, lesson, i);
-      await cluster.follow(steps.slice(0, -1));
+  const page = await openClusterLesson("failover");
+  for (const [address, [wrong, hint, steps]] of Object.entries(WALKTHROUGHS)) {
+    await page.evaluate((hash) => location.assign(hash), `#${address}`);
+    const cluster = new ClusterDriver(page, address);
+    const verdictAfter = async (actions) => {
+      await cluster.follow(actions);
       await cluster.seek(29);
-      assert.doesNotMatch(
-        await cluster.verdict(),
-        /^Solved/,
-        `${lesson} ${i} is solved before its last step`,
-      );
-      await cluster.follow(steps.slice(-1));
-      await cluster.seek(29);
-      assert.match(await cluster.verdict(), /^Solved\./, `${lesson} ${i}`);
+      return cluster.verdict();
+    };
+    assert.match(await verdictAfter(wrong), hint, address);
+    await cluster.press("Reset");
+    await page.evaluate(() => window.exchanges.splice(0));
+    assert.doesNotMatch(await verdictAfter(steps.slice(0, -1)), /^Solved/, `${address} is solved too early`);
+    assert.match(await verdictAfter(steps.slice(-1)), /^Solved\./, address);
 
-      const exchanges = await page.evaluate(() => window.exchanges.splice(0));
-      const cpuMillis = await rendererCpuClock();
-      await page.evaluate(() => window.repeatRequest());
-      times.push(await cpuMillis());
+    const exchanges = await page.evaluate(() => window.exchanges.splice(0));
+    const cpuMillis = await rendererCpuClock();
+    await page.evaluate(() => window.repeatRequest());
+    times.push(await cpuMillis());
 
-      const { request, json } = exchanges.find(
-        (e) => e.request.figure.cluster?.actions.length === steps.length,
-      );
-      const cwd = path.join(repository, "scenarios/lessons");
-      const native = execFileSync(engine, ["page"], {
-        cwd,
-        input: JSON.stringify(request),
-        encoding: "utf8",
-      });
-      assert.equal(json, native.trim(), `${lesson} ${i}`);
-    }
-    await page.reload();
-    await waitUntilReady(page);
-    assert.equal(await page.locator(".solved-before").count(), walkthroughs.length);
+    const { request, json } = exchanges.find(
+      (e) => e.request.figure.cluster?.actions.length === steps.length,
+    );
+    const cwd = path.join(repository, "scenarios/lessons");
+    const native = execFileSync(engine, ["page"], {
+      cwd,
+      input: JSON.stringify(request),
+      encoding: "utf8",
+    });
+    assert.equal(json, native.trim(), address);
   }
+  await reload(page);
+  await page.click('nav [href="#failover"]');
+  await stepAt(page, "failover/").locator(".solved-before").waitFor();
+  assert.equal(await page.locator(".solved-before").count(), Object.keys(WALKTHROUGHS).length);
   // Each request replays at least 30 s of the run, and returns a clip of which 3 s are new.
   // A reader's browser also optimizes the engine, which makes it almost twice as fast.
   const millis = median(times);
@@ -810,7 +837,7 @@ test("every task of the cluster figures can be solved, and a native engine shows
 
 test("rewinding a cluster figure, repeating an action or following its link gives the same state", async () => {
   const page = await openClusterLesson("failover", {});
-  const cluster = new ClusterDriver(page, "failover", 3);
+  const cluster = new ClusterDriver(page, "failover/outage");
   const stateAt = async (seconds) => {
     await cluster.seek(seconds);
     return cluster.state();
@@ -830,7 +857,7 @@ test("rewinding a cluster figure, repeating an action or following its link give
   assert.deepEqual(await stateAt(12), late);
 
   await cluster.figure.getByRole("link").click();
-  await page.waitForURL(/\?failover-3=.*#failover\/3$/);
+  await page.waitForURL(/\?failover-outage=.*#failover\/outage$/);
   await waitUntilReady(page);
   assert.deepEqual(await stateAt(5).then((state) => state.slice(1)), early.slice(1)); // The task is now checked off.
 
@@ -840,10 +867,10 @@ test("rewinding a cluster figure, repeating an action or following its link give
 
 test("the clock of a cluster figure runs by itself, and slows down for a redirect", async (t) => {
   const page = await openClusterLesson("moving", {});
-  const cluster = new ClusterDriver(page, "moving", 2);
+  const cluster = new ClusterDriver(page, "moving/moved");
   await cluster.figure.scrollIntoViewIfNeeded();
   await cluster.figure.locator(".message.heartbeat").first().waitFor();
-  await cluster.follow(WALKTHROUGHS.moving[2].slice(0, 4));
+  await cluster.follow(["4 Hand the slot over"]);
   await cluster.seek(5);
   const { labels, delayMs } = await cluster.figure.evaluate(async (figure) => {
     const start = performance.now();
@@ -863,7 +890,7 @@ test("the clock of a cluster figure runs by itself, and slows down for a redirec
 
 test("a cluster figure shows one node's view, steps through events, and demonstrates its solution", async () => {
   const page = await openClusterLesson("failover");
-  const cluster = new ClusterDriver(page, "failover", 1);
+  const cluster = new ClusterDriver(page, "failover/election");
   await cluster.figure.scrollIntoViewIfNeeded();
   await page.waitForTimeout(300);
   assert.equal(
@@ -886,10 +913,10 @@ test("a cluster figure shows one node's view, steps through events, and demonstr
   await cluster.press("Leave A's view");
   assert.match(await nodeD.textContent(), /D primary/);
 
-  const prevent = new ClusterDriver(page, "failover", 2);
+  const prevent = new ClusterDriver(page, "failover/silence");
   await prevent.follow(["1 Isolate A", "12 Restore A"]);
   await prevent.seek(15);
-  assert.match(await prevent.verdict(), /^Too late\./);
+  assert.match(await prevent.verdict(), /^Not solved\./);
   await prevent.seek(2);
   assert.equal(await prevent.verdict(), "");
 
@@ -904,6 +931,45 @@ test("a cluster figure shows one node's view, steps through events, and demonstr
   await cluster.follow(["0.5 Kill B", "12 Restore B"]);
   await cluster.seek(20);
   assert.match(await cluster.verdict(), /^Solved\./);
+});
+
+test("the playground replays the reader's actions with another node timeout, and so does its link", async () => {
+  const page = await openClusterLesson("playground");
+  const cluster = new ClusterDriver(page, "playground/");
+  const hasFailedOver = async () => {
+    await cluster.seek(5);
+    return /D wins/.test(await cluster.figure.getByRole("log").textContent());
+  };
+  await cluster.follow(["1 Kill A"]);
+  assert.equal(await hasFailedOver(), false);
+  await cluster.press("1 s");
+  assert.equal(await hasFailedOver(), true);
+  await cluster.figure.getByRole("link").click();
+  await page.waitForURL(/options=.*#playground$/);
+  await waitUntilReady(page);
+  assert.equal(await hasFailedOver(), true);
+});
+
+test("a figure fills the screen, with larger text and with its links between the same nodes", async () => {
+  const viewport = { width: 1920, height: 1080 };
+  const page = await open("lessons", { fragment: "#failover/election", reducedMotion: "reduce", viewport });
+  const { figure } = new ClusterDriver(page, "failover/election");
+  const box = (selector) => figure.locator(selector).first().boundingBox();
+  const small = await box(".title b");
+  await figure.getByRole("button", { name: "Full screen" }).click();
+  await figure.getByRole("button", { name: "Leave full screen" }).waitFor();
+  const [whole, name, node, link] = [
+    await box(":scope"),
+    await box(".title b"),
+    await box(".node"),
+    await box(".link"),
+  ];
+  assert.ok(whole.width > 0.95 * viewport.width && whole.y + whole.height <= viewport.height);
+  assert.ok(name.height > 1.5 * small.height, `the name grows from ${small.height} to ${name.height} px`);
+  assert.ok(Math.abs(link.x + link.width / 2 - (node.x + node.width / 2)) < 4);
+  await figure.getByRole("button", { name: "Leave full screen" }).click();
+  await figure.getByRole("button", { name: "Full screen", exact: true }).waitFor();
+  assert.equal((await box(".title b")).height, small.height);
 });
 
 test("the reader can fix hot slots by adding a primary and moving them", async () => {
@@ -921,8 +987,8 @@ test("the reader can fix hot slots by adding a primary and moving them", async (
     const cpu = await statAfterChange(first, "Busiest");
     assert.ok(isSolved ? cpu < 70 : cpu > 95, `${cpu}% CPU with ${want}`);
     assert.equal(
-      await first.locator(".feedback[role=status]").innerText(),
-      isSolved ? "Solved." : wasSolved ? "Not solved. You solved it earlier." : "Not solved yet.",
+      await first.locator(".feedback[role=status] b").innerText(),
+      isSolved ? "Solved." : wasSolved ? "Solved earlier, but not now." : "Not solved yet.",
     );
     wasSolved ||= isSolved;
     const stacks = await first.locator(".stack").allInnerTexts();
@@ -961,11 +1027,12 @@ test("the reader can fix hot slots by adding a primary and moving them", async (
   await second.getByLabel("Load from acme").fill("3");
   await second.getByRole("button", { name: "{acme:order:N}" }).click();
   assert.ok((await statAfterChange(second, "Busiest")) < 50);
+  await answer(second, ["Load from acme = 13"]);
 
   await page.locator("[data-lesson=slots] [data-correct]").click();
   await reload(page);
   assert.deepEqual(await finishedLessons(page), ["#slots"]);
-  assert.match(await first.innerText(), /You solved it earlier/);
+  assert.match(await first.innerText(), /Solved earlier/);
 });
 
 test("a lesson's figure still fits on the screen when its live controls have made it grow", async () => {
@@ -1028,7 +1095,7 @@ test("a lesson can be finished with only a keyboard, and nothing moves if motion
   await pressAt(first.locator("[id$=primary-2]"), "Enter");
   await first.getByText("Solved.", { exact: true }).waitFor();
   assert.equal(await first.locator(".toggle").innerText(), "Play");
-  await pressAt(second.getByLabel("Load from acme"), "Home", "ArrowRight");
+  await pressAt(second.getByRole("button", { name: "{acme:order:N}" }), "Enter");
   await second.getByText("Solved.", { exact: true }).waitFor();
   await pressAt(page.locator("[data-lesson=slots] [data-correct]"), "Space");
   assert.deepEqual(await finishedLessons(page), ["#slots"]);
@@ -1101,11 +1168,13 @@ test("each live figure of a lesson says so if the browser cannot run the simulat
   await waitForText(page, "#report-banner", "cannot start");
 });
 
-test("a link to an unknown lesson or report shows the first lesson and says so", async () => {
+test("a link to an unknown lesson, step or report shows the beginning and says so", async () => {
   const page = await open("lessons", { fragment: "#report=nope", reducedMotion: "reduce" });
   for (const [fragment, lesson, isBad] of [
     ["#report=nope", "incident", true],
-    ["#counter/length", "counter", false],
+    ["#counter/split", "counter", false],
+    ["#counter/2", "counter", true],
+    ["#counter/%", "counter", true],
     ["#nope/2", "incident", true],
   ]) {
     await page.evaluate((hash) => location.assign(hash), fragment);

@@ -10,15 +10,16 @@ export async function completeLesson(article) {
   const check = (ok, problem) => ok || problems.push(problem);
   const all = (parent, selector) => [...parent.querySelectorAll(selector)];
 
-  const spoilers = all(article, ".spoiler");
   check(
-    spoilers.every((section) => section.hidden),
-    "the answer is visible from the start",
+    article.querySelector(".takeaway").hidden === (article.querySelector(".give-up") !== null),
+    "an exercise, and nothing else, must hide its answer at first",
   );
-  check(spoilers.length > 0 || article.querySelector(".quiz"), "there is no quiz");
+  article.querySelector(".give-up")?.click();
+  const isPlayground = article.dataset.lesson === "playground";
+  check(isPlayground || article.querySelector(".quiz"), "there is no quiz");
   for (const summary of all(article, ".tool summary")) summary.click();
   check(
-    all(article, ".terminal").some((terminal) => terminal.checkVisibility()),
+    isPlayground || all(article, ".terminal").some((terminal) => terminal.checkVisibility()),
     "there is no terminal",
   );
 
@@ -42,28 +43,19 @@ export async function completeLesson(article) {
       );
     };
     playThrough();
-    for (const button of all(figure, ".options button")) {
+    for (const button of all(figure, ".panel .options button")) {
       const start = await window.cpuMillis();
       const [before, wasSelected] = [appearance(), button.ariaPressed === "true"];
-      const answerWasHidden = spoilers[0]?.hidden;
       button.click();
       check(wasSelected || appearance() !== before, `"${button.textContent}" changed nothing`);
-      if (answerWasHidden) {
-        const isFixed = figure.querySelector(".feedback.good") !== null;
-        check(spoilers[0].hidden !== isFixed, `"${button.textContent}" and the answer's visibility disagree`);
-      }
       const millis = (await window.cpuMillis()) - start;
       check(millis < 1000, `"${button.textContent}" took ${millis} ms of CPU time`);
       playThrough();
     }
   }
-  check(
-    spoilers.every((section) => !section.hidden),
-    "no fix solves the exercise",
-  );
 
   for (const quiz of all(article, ".quiz")) {
-    const feedback = all(quiz, "button").map((button) => {
+    const feedback = all(quiz, ":scope > button").map((button) => {
       button.click();
       return quiz.querySelector("[role=status]").textContent;
     });
@@ -71,6 +63,7 @@ export async function completeLesson(article) {
       feedback.filter((text) => text.startsWith("Correct.")).length === 1,
       "a quiz needs one correct answer",
     );
+    check(feedback.length > 2 || quiz.querySelector("form"), "a quiz has only two choices");
     check(new Set(feedback).size === feedback.length, "two choices get the same feedback");
   }
   return problems;
@@ -136,7 +129,9 @@ export async function timeControls(article) {
       return shown.flatMap((element) => (element.checkVisibility() ? [element.innerHTML] : [])).join();
     };
     // Going backward leaves an option that is selected at first until another has been.
-    const controls = [...part.querySelectorAll("button, input, select")].reverse();
+    const controls = [
+      ...part.querySelectorAll("button:not(.full-screen, [hidden]), input, select"),
+    ].reverse();
     for (const [j, control] of controls.entries()) {
       if (control.ariaPressed === "true") continue;
       control.scrollIntoView({ block: "center" });

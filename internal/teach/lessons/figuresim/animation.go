@@ -125,7 +125,8 @@ func replyKind(r *result.TracedRequest) string {
 	return "reply"
 }
 
-// nodeNotes describes the stalls that the scenario's events cause on a node.
+// nodeNotes describes the stalls that the scenario's events cause on a node, and the commands that hold its thread
+// for a good part of the animation.
 func nodeNotes(r *Run, node string, tick func(float64) int) (notes []figure.NodeNote) {
 	for _, e := range r.Events {
 		if e.Node == node && e.Kind == "block" && e.Event != "" {
@@ -135,5 +136,16 @@ func nodeNotes(r *Run, node string, tick func(float64) int) (notes []figure.Node
 				figure.NodeNote{Tick: max(0, tick(to))})
 		}
 	}
+	const started, finished = 2, 3 // indexes in Times
+	for _, request := range r.Playback.Trace.Requests {
+		if request.Node != node || len(request.Times) <= finished {
+			continue
+		}
+		if from, to := tick(request.Times[started]), tick(request.Times[finished]); to-from > animationTicks/10 {
+			notes = append(notes, figure.NodeNote{Tick: max(0, from), Text: "runs " + request.Command},
+				figure.NodeNote{Tick: max(0, to)})
+		}
+	}
+	slices.SortStableFunc(notes, func(a, b figure.NodeNote) int { return cmp.Compare(a.Tick, b.Tick) })
 	return notes
 }

@@ -14,7 +14,8 @@ const clusterType = "cluster"
 type clusterSpec struct {
 	Variant
 	livecluster.Spec
-	Type string
+	Type    string
+	Control []controlSpec
 }
 
 // isCluster reports whether a TOML block describes a cluster figure.
@@ -24,12 +25,13 @@ func isCluster(source string) bool {
 	return err == nil && block.Type == clusterType
 }
 
-func (b *Builder) loadCluster(source string) (*livecluster.Figure, error) {
-	spec, err := Decode[clusterSpec](source)
+// loadCluster returns the cluster figure that spec describes, with the selected option of each control.
+func (b *Builder) loadCluster(spec *clusterSpec, selection []int) (*livecluster.Figure, error) {
+	selected, err := choose(optionSpec{Variant: spec.Variant}, spec.Control, selection)
 	if err != nil {
 		return nil, err
 	}
-	s, err := b.Load(spec.with(Variant{Set: livecluster.Settings().Strings()}))
+	s, err := b.Load(selected.with(Variant{Set: livecluster.Settings().Strings()}))
 	if err != nil {
 		return nil, err
 	}
@@ -38,7 +40,19 @@ func (b *Builder) loadCluster(source string) (*livecluster.Figure, error) {
 
 // clusterFigure builds a cluster figure, with a view of its first moment.
 func (b *Builder) clusterFigure(source string) (*figure.Figure, error) {
-	f, err := b.loadCluster(source)
+	spec, err := Decode[clusterSpec](source)
+	if err != nil {
+		return nil, err
+	}
+	controls, err := b.describeControls(spec.Control, spec.Variant)
+	if err != nil {
+		return nil, err
+	}
+	var initial []int
+	for _, c := range controls {
+		initial = append(initial, c.Default)
+	}
+	f, err := b.loadCluster(spec, initial)
 	if err != nil {
 		return nil, err
 	}
@@ -46,12 +60,16 @@ func (b *Builder) clusterFigure(source string) (*figure.Figure, error) {
 	if err != nil {
 		return nil, err
 	}
-	return &figure.Figure{Type: clusterType, Controls: []figure.Control{}, Views: []*figure.View{{Clip: still}},
-		Cluster: cluster, Live: &figure.Live{Source: source, HasGoal: len(cluster.Tasks) > 0}}, nil
+	return &figure.Figure{Type: clusterType, Controls: controls, Views: []*figure.View{{Clip: still}},
+		HasTask: len(spec.Task) > 0, Cluster: cluster, Live: &figure.Live{Source: source}}, nil
 }
 
 func (b *Builder) clusterView(req *Request) (*figure.View, error) {
-	f, err := b.loadCluster(req.Source)
+	spec, err := Decode[clusterSpec](req.Source)
+	if err != nil {
+		return nil, err
+	}
+	f, err := b.loadCluster(spec, req.Selection)
 	if err != nil {
 		return nil, err
 	}

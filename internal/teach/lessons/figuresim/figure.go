@@ -29,7 +29,7 @@ type figureSpec struct {
 	Caption string
 	Stats   []string // each is "NAME: VALUE"
 	Control []controlSpec
-	Goal    []string // conditions that a fix must meet; without live controls, the lesson is then an exercise
+	Goal    []goalSpec
 
 	Keys       []string      // hash
 	Nodes      []string      // requests: the nodes to show; all by default
@@ -39,6 +39,12 @@ type figureSpec struct {
 	Series     []string      // timeline
 	HideEvents bool          `toml:"hide_events"` // timeline: do not mark events, which would give away an exercise
 	Metric     string        // curve: "NAME: METRIC"
+}
+
+// A goalSpec is one of the conditions of a figure's task.
+type goalSpec struct {
+	Until string // a threshold
+	Hint  string // shown if this is the first condition that the run does not meet
 }
 
 // A controlSpec lists either the values of one setting, or options.
@@ -54,7 +60,7 @@ type optionSpec struct {
 	Variant
 	Label   string
 	Caption string // appended to the figure's caption
-	Works   bool   // whether the author expects the option to meet the goal
+	Works   bool   // the option is a right fix, or a part of one; this makes the lesson an exercise
 }
 
 // figureTypes maps each type of figure to the function that fills in a view from a run.
@@ -90,7 +96,19 @@ func (spec *figureSpec) check() error {
 			return err
 		}
 	}
+	for _, goal := range spec.Goal {
+		if goal.Hint == "" && !spec.hasFixes() {
+			return fmt.Errorf("goal %q needs a hint that says why it is not met", goal.Until)
+		}
+	}
 	return spec.checkLive()
+}
+
+// hasFixes reports whether the options are possible fixes in an exercise.
+func (spec *figureSpec) hasFixes() bool {
+	return slices.ContainsFunc(spec.Control, func(c controlSpec) bool {
+		return slices.ContainsFunc(c.Option, func(o optionSpec) bool { return o.Works })
+	})
 }
 
 // parseFigure decodes and checks the TOML block of a figure.
@@ -103,7 +121,7 @@ func parseFigure(source string) (*figureSpec, error) {
 }
 
 // Figure builds the figure that a TOML block describes, with a view for each combination
-// of its options. The format is described in docs/guides/teach.md.
+// of its options. The format is described in docs/guides/write-lessons.md.
 func (b *Builder) Figure(source string) (*figure.Figure, error) {
 	if isCluster(source) {
 		return b.clusterFigure(source)
@@ -112,24 +130,15 @@ func (b *Builder) Figure(source string) (*figure.Figure, error) {
 	if err != nil {
 		return nil, err
 	}
-	f := &figure.Figure{Type: spec.Type, Controls: []figure.Control{}, Keys: spec.Keys, Hide: spec.Hide,
-		IsGoal: len(spec.Goal) > 0 && !spec.isLive(), Live: spec.live(source)}
-	combinations := []optionSpec{{Variant: spec.Variant, Caption: spec.Caption}}
-	for _, c := range spec.Control {
-		options, err := c.options()
-		if err != nil {
-			return nil, err
-		}
-		control := figure.Control{Label: c.Label, Default: max(0, c.Default-1)}
-		for _, o := range options {
-			label, err := b.Fill(o.Label, spec.with(o.Variant), nil)
-			if err != nil {
-				return nil, err
-			}
-			control.Options = append(control.Options, label)
-		}
-		f.Controls = append(f.Controls, control)
-		combinations = combine(combinations, options)
+	f := &figure.Figure{Type: spec.Type, Keys: spec.Keys, Hide: spec.Hide, Live: spec.live(source),
+		HasTask: len(spec.Goal) > 0 || len(spec.Keys) > 1, HasFixes: spec.hasFixes()}
+	if f.Controls, err = b.describeControls(spec.Control, spec.Variant); err != nil {
+		return nil, err
+	}
+	combinations, initial := []optionSpec{{Variant: spec.Variant, Caption: spec.Caption, Works: true}}, 0
+	for i, c := range spec.Control {
+		combinations = combine(combinations, c.options())
+		initial = initial*len(f.Controls[i].Options) + f.Controls[i].Default
 		if len(combinations) > maxViews {
 			return nil, fmt.Errorf("the controls have more than %d combinations. Remove some of their options",
 				maxViews)
@@ -142,34 +151,80 @@ func (b *Builder) Figure(source string) (*figure.Figure, error) {
 		}
 		f.Views = append(f.Views, view)
 	}
+	isSolvable := spec.isLive() || slices.ContainsFunc(f.Views, func(v *figure.View) bool { return v.Works })
+	if len(spec.Goal) > 0 && (f.Views[initial].Works || !isSolvable) {
+		return nil, errors.New("the figure must miss its goals at first, and meet them with some other option. " +
+			"Change the goals or the options")
+	}
 	return f, nil
 }
 
+// describeControls checks the controls of a figure that runs the variant v, and returns them for the page.
+func (b *Builder) describeControls(specs []controlSpec, v Variant) ([]figure.Control, error) {
+	controls := []figure.Control{}
+	for _, c := range specs {
+		if err := c.check(); err != nil {
+			return nil, err
+		}
+		control := figure.Control{Label: c.Label, Default: max(0, c.Default-1)}
+		for _, o := range c.options() {
+			label, err := b.Fill(o.Label, v.with(o.Variant), nil)
+			if err != nil {
+				return nil, err
+			}
+			control.Options = append(control.Options, label)
+		}
+		controls = append(controls, control)
+	}
+	return controls, nil
+}
+
+// choose returns base combined with one option of each control. The selection holds their indexes.
+func choose(base optionSpec, controls []controlSpec, selection []int) (optionSpec, error) {
+	for i, c := range controls {
+		options := c.options()
+		if i >= len(selection) || selection[i] < 0 || selection[i] >= len(options) {
+			return base, fmt.Errorf("control %q has no such option", c.Label)
+		}
+		base = base.and(options[selection[i]])
+	}
+	return base, nil
+}
+
 // options returns the options of c, converting a list of values if necessary.
-func (c *controlSpec) options() ([]optionSpec, error) {
+func (c *controlSpec) options() []optionSpec {
 	options := slices.Clone(c.Option)
 	for _, value := range c.Values {
 		set := []string{fmt.Sprintf("%s=%v", c.Setting, value)}
 		options = append(options, optionSpec{Variant: Variant{Set: set}, Label: formatSetting(value)})
 	}
-	switch {
+	return options
+}
+
+func (c *controlSpec) check() error {
+	switch options := c.options(); {
 	case c.Label == "" || len(options) < 2 || (c.Setting == "") != (len(c.Values) == 0):
-		return nil, errors.New("a [[control]] needs a label, and either a setting with two or more values or two or " +
+		return errors.New("a [[control]] needs a label, and either a setting with two or more values or two or " +
 			"more [[control.option]] tables")
 	case slices.ContainsFunc(options, func(o optionSpec) bool { return o.Label == "" }):
-		return nil, fmt.Errorf("control %q: each option needs a label", c.Label)
+		return fmt.Errorf("control %q: each option needs a label", c.Label)
 	case c.Default < 0 || c.Default > len(options):
-		return nil, fmt.Errorf("control %q: default must be between 1 and %d", c.Label, len(options))
+		return fmt.Errorf("control %q: default must be between 1 and %d", c.Label, len(options))
 	}
-	return options, nil
+	return nil
+}
+
+// and returns the combination of two options of different controls.
+func (o optionSpec) and(other optionSpec) optionSpec {
+	return optionSpec{Variant: o.with(other.Variant), Label: strings.TrimSpace(o.Label + " " + other.Label),
+		Caption: o.Caption + " " + other.Caption, Works: o.Works && other.Works}
 }
 
 // combine returns every combination of an option from first with one from second.
 func combine(first, second []optionSpec) (all []optionSpec) {
 	for _, a := range first {
 		for _, b := range second {
-			all = append(all, optionSpec{Variant: a.with(b.Variant), Label: strings.TrimSpace(a.Label + " " + b.Label),
-				Caption: a.Caption + " " + b.Caption, Works: a.Works || b.Works})
+			all = append(all, a.and(b))
 		}
 	}
 	return all
@@ -182,7 +237,12 @@ func (b *Builder) view(spec *figureSpec, o optionSpec, changes *Changes, f *figu
 	if o.Variant, err = b.apply(spec, o.Variant, changes, view); err != nil {
 		return nil, err
 	}
-	metrics := metricsIn(o.Caption+strings.Join(spec.Stats, " "), o.Variant, o.Variant)
+	texts := append([]string{o.Caption}, spec.Stats...)
+	var conditions []string
+	for _, goal := range spec.Goal {
+		texts, conditions = append(texts, goal.Hint), append(conditions, goal.Until)
+	}
+	metrics := metricsIn(strings.Join(texts, " "), o.Variant, o.Variant)
 	title, plotted, isCurve := strings.Cut(spec.Metric, ": ")
 	if isCurve {
 		metrics = slices.Insert(metrics, 0, plotted)
@@ -192,7 +252,7 @@ func (b *Builder) view(spec *figureSpec, o optionSpec, changes *Changes, f *figu
 		opts.Playback = &experiment.Focus{TraceFrom: cmp.Or(changes.From, spec.From), TraceFor: spec.For,
 			TraceWorkload: readerWorkload}
 	}
-	r, err := b.Simulate(o.Variant, opts, metrics, spec.Goal)
+	r, err := b.Simulate(o.Variant, opts, metrics, conditions)
 	if err != nil {
 		return nil, err
 	}
@@ -206,13 +266,17 @@ func (b *Builder) view(spec *figureSpec, o optionSpec, changes *Changes, f *figu
 	if view.Placement != nil {
 		measureLoads(r, view.Placement)
 	}
-	if len(spec.Goal) > 0 {
-		view.Works = !slices.ContainsFunc(r.Assertions[len(metrics):], func(t result.Threshold) bool {
-			return t.Verdict != result.Pass
-		})
-		if f.IsGoal && view.Works != o.Works {
-			return nil, fmt.Errorf("option %q has works = %t, but the simulation shows the opposite. "+
-				"Change the option or the goal", o.Label, o.Works)
+	unmet := slices.IndexFunc(r.Assertions[len(metrics):], func(t result.Threshold) bool {
+		return t.Verdict != result.Pass
+	})
+	view.Works = len(conditions) > 0 && unmet < 0
+	if f.HasFixes && view.Works != o.Works {
+		return nil, fmt.Errorf("option %q has works = %t, but the simulation shows the opposite. "+
+			"Change the option or the goal", o.Label, o.Works)
+	}
+	if unmet >= 0 {
+		if view.Hint, err = b.Fill(spec.Goal[unmet].Hint, o.Variant, nil); err != nil {
+			return nil, err
 		}
 	}
 	if view.Caption, err = b.Fill(strings.TrimSpace(o.Caption), o.Variant, nil); err != nil {

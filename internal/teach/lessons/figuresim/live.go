@@ -12,6 +12,7 @@ import (
 	"hotslot/internal/text"
 	"hotslot/reports/page/figure"
 	"hotslot/result"
+	"hotslot/sim/slots"
 	"hotslot/workloads"
 )
 
@@ -93,7 +94,6 @@ func (spec *figureSpec) live(source string) *figure.Live {
 		Sliders:  []figure.Control{},
 		MaxAdded: spec.AddPrimaries,
 		Send:     append([]string{}, spec.Send...),
-		HasGoal:  len(spec.Goal) > 0,
 	}
 	for _, s := range spec.Slider {
 		control := figure.Control{Label: s.Label, Default: s.initialPosition()}
@@ -111,6 +111,7 @@ func (spec *figureSpec) live(source string) *figure.Live {
 type Changes struct {
 	Sliders map[int]int    `json:"sliders"` // position by index of the slider, both starting at 0
 	Added   int            `json:"added"`   // number of primaries added
+	Sharing int            `json:"sharing"` // number of primaries when the reader last rebalanced the slots
 	Owners  map[string]int `json:"owners"`  // for each moved workload, the primary that owns its slot
 	Steps   []Step         `json:"steps"`   // moves of a slider that has steps, in chronological order
 	Send    string         `json:"send"`    // key of a GET request that the reader sends at From
@@ -136,7 +137,7 @@ type Request struct {
 	Selection []int  `json:"selection"` // index of the selected option of each control
 	Changes
 
-	Cluster livecluster.Request `json:"cluster"` // a cluster figure uses this instead of Selection and Changes
+	Cluster livecluster.Request `json:"cluster"` // a cluster figure uses this instead of Changes
 }
 
 // View simulates a figure as the reader has changed it.
@@ -148,18 +149,11 @@ func (b *Builder) View(req *Request) (*figure.View, error) {
 	if err != nil {
 		return nil, err
 	}
-	selected := []optionSpec{{Variant: spec.Variant, Caption: spec.Caption}}
-	for i, c := range spec.Control {
-		options, err := c.options()
-		if err != nil {
-			return nil, err
-		}
-		if i >= len(req.Selection) || req.Selection[i] < 0 || req.Selection[i] >= len(options) {
-			return nil, fmt.Errorf("control %q has no such option", c.Label)
-		}
-		selected = combine(selected, options[req.Selection[i]:][:1])
+	selected, err := choose(optionSpec{Variant: spec.Variant, Caption: spec.Caption}, spec.Control, req.Selection)
+	if err != nil {
+		return nil, err
 	}
-	return b.view(spec, selected[0], &req.Changes, new(figure.Figure))
+	return b.view(spec, selected, &req.Changes, new(figure.Figure))
 }
 
 // apply returns v with the settings that express the changes, and
@@ -196,11 +190,11 @@ func (b *Builder) apply(spec *figureSpec, v Variant, c *Changes, view *figure.Vi
 		set = set.Set("cluster.primaries", view.Primaries)
 	}
 	if len(spec.Move) > 0 {
-		view.Placement, err = place(settings, spec.Move, c.Owners, view.Primaries)
-		if err != nil {
+		var owners *slots.Table
+		if view.Placement, owners, err = place(settings, spec.Move, c, view.Primaries); err != nil {
 			return v, err
 		}
-		set = set.Merge(scenario.SetSlots(ownersOf(view.Placement), view.Primaries))
+		set = set.Merge(scenario.SetSlots(owners, view.Primaries))
 	}
 	return v.with(Variant{Set: set.Strings()}), nil
 }

@@ -33,7 +33,7 @@ type = "requests"
 for  = "1ms"
 add_primaries = 1
 move = ["a"]
-goal = ["node.utilization.max < 50%"]
+goal = [{ until = "node.utilization.max < 50%", hint = "It is at {{node.utilization.max}}." }]
 send = ["{acme}:1", "cart:1"]
 slider = [{ label = "Load", setting = "workload.a.rate", unit = "k/s", min = 20, max = 200, step = 20, initial = 40 }]
 `
@@ -58,7 +58,10 @@ func TestChanges(t *testing.T) {
 		"empty new primary":   {Changes{Added: 1}, []float64{0, 0.4, 0}},
 		"move":                {Changes{Owners: map[string]int{"a": 0}}, []float64{0.4, 0}},
 		"move to new primary": {Changes{Added: 1, Owners: map[string]int{"a": 2}}, []float64{0, 0, 0.4}},
-		"owner was removed":   {Changes{Owners: map[string]int{"a": 2}}, []float64{0, 0.4}},
+		// redis-cli takes the lowest slots of each primary. The second keeps those from 10923, or from 12288.
+		"rebalance":         {Changes{Added: 1, Sharing: 3}, []float64{0, 0.4, 0}},
+		"rebalance to four": {Changes{Added: 2, Sharing: 4}, []float64{0, 0, 0.4, 0}},
+		"owner was removed": {Changes{Owners: map[string]int{"a": 2}}, []float64{0, 0.4}},
 	} {
 		view := changedView(t, tt.changes)
 		if !slices.EqualFunc(view.Nodes, tt.cpu,
@@ -72,8 +75,8 @@ func TestChanges(t *testing.T) {
 		if view.Works != (busiest < 0.5) {
 			t.Errorf("%s: solved = %t at a utilization of %g", name, view.Works, busiest)
 		}
-		if got, want := tenant.Slot.Owner, slices.Index(tt.cpu, slices.Max(tt.cpu)); got != want {
-			t.Errorf("%s: the slot is on primary %d, want %d", name, got, want)
+		if want := map[bool]string{false: "It is at 80%."}[busiest < 0.5]; view.Hint != want {
+			t.Errorf("%s: the hint is %q, want %q", name, view.Hint, want)
 		}
 	}
 }

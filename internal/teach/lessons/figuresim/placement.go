@@ -11,44 +11,66 @@ import (
 	"hotslot/internal/scenario/schema"
 	"hotslot/reports/page/figure"
 	"hotslot/result"
+	"hotslot/sim/migration"
 	"hotslot/sim/slots"
 )
 
 // maxTenants is the number of colors that the page has for tenants.
 const maxTenants = 4
 
-// place returns the slots of the workloads named in tenants, without their loads. A slot is on the primary
-// that owners gives for its workload, if that is one of the primaries, and otherwise where s has it.
-func place(s *scenario.Settings, tenants []string, owners map[string]int, primaries int) (*figure.Placement, error) {
+// place returns the slots of the workloads named in tenants, without their loads, and the owner of every slot. The
+// slots are where s has them, then rebalanced if the reader has done that, and then where the reader has moved them.
+func place(s *scenario.Settings, tenants []string, c *Changes, primaries int) (*figure.Placement, *slots.Table, error) {
 	if len(s.Cluster.Slots) > 0 {
-		return nil, errors.New("move needs evenly divided slots. Remove cluster.slots from the scenario")
+		return nil, nil, errors.New("move needs evenly divided slots. Remove cluster.slots from the scenario")
 	}
 	var names []string
 	for i := range s.Workloads {
 		names = append(names, s.Workloads[i].Name)
 	}
-	p := &figure.Placement{Sharing: s.Cluster.Primaries}
-	table := slots.Even(p.Sharing)
+	p := &figure.Placement{Sharing: max(s.Cluster.Primaries, min(c.Sharing, primaries))}
+	table, err := rebalance(slots.Even(s.Cluster.Primaries), p.Sharing)
+	if err != nil {
+		return nil, nil, err
+	}
 	for _, name := range tenants {
 		if err := schema.CheckChoice("workload", name, names); err != nil {
-			return nil, fmt.Errorf("move: %w", err)
+			return nil, nil, fmt.Errorf("move: %w", err)
 		}
 		tenant := figure.Tenant{Name: name}
 		pattern := s.Workloads[slices.Index(names, name)].KeyPattern
 		tag, hasTag := slots.Tag(pattern)
 		if !hasTag {
-			return nil, fmt.Errorf(`move: workload %s needs a hash tag, as in keys = "{acme}:%%d"`, name)
+			return nil, nil, fmt.Errorf(`move: workload %s needs a hash tag, as in keys = "{acme}:%%d"`, name)
 		}
 		if !strings.Contains(tag, "%") {
 			slot := slots.Of(pattern)
-			tenant.Slot = &figure.Slot{Number: int(slot), Owner: int(table[slot]), Home: int(table[slot])}
-			if owner, isMoved := owners[name]; isMoved && 0 <= owner && owner < primaries {
-				tenant.Slot.Owner = owner
+			tenant.Slot = &figure.Slot{Number: int(slot), Home: int(table[slot])}
+			if owner, isMoved := c.Owners[name]; isMoved && 0 <= owner && owner < primaries {
+				table[slot] = slots.Owner(owner)
 			}
 		}
 		p.Tenants = append(p.Tenants, tenant)
 	}
-	return p, nil
+	return p, table, nil
+}
+
+// rebalance returns a copy of owners, after redis-cli has evened out the slots among the given number of primaries.
+func rebalance(owners *slots.Table, primaries int) (*slots.Table, error) {
+	layout := &migration.Layout{Owners: owners}
+	for node := range slots.Owner(primaries) {
+		layout.Nodes = append(layout.Nodes, node)
+	}
+	algorithm, _ := migration.LookupAlgorithm("redis-cli") // The name is known.
+	plan, err := migration.Rebalance(layout,
+		migration.RebalanceOptions{Algorithm: algorithm, UseEmpty: true, Threshold: migration.One})
+	if err == nil {
+		layout, err = layout.Apply(plan)
+	}
+	if err != nil {
+		return nil, err
+	}
+	return layout.Owners, nil
 }
 
 // measureLoads fills in the loads and the capacity of p from its run.
@@ -64,15 +86,4 @@ func measureLoads(r *Run, p *figure.Placement) {
 	if busiest.Utilization > 0 {
 		p.Capacity = busiest.Commands / busiest.Utilization
 	}
-}
-
-// ownersOf returns the owner of each slot in p.
-func ownersOf(p *figure.Placement) *slots.Table {
-	table := *slots.Even(p.Sharing)
-	for _, t := range p.Tenants {
-		if t.Slot != nil {
-			table[t.Slot.Number] = slots.Owner(t.Slot.Owner)
-		}
-	}
-	return &table
 }

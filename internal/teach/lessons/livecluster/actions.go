@@ -77,8 +77,9 @@ func (r *run) addFault(events []fault.Event, a figure.Action) []fault.Event {
 	case figure.Kill, figure.Isolate:
 		do := map[string]fault.Do{figure.Kill: fault.DoKill, figure.Isolate: fault.DoPartition}[a.Do]
 		if !slices.ContainsFunc(events, func(e fault.Event) bool { return e.Do == do && lasts(e) }) {
-			events = append(events, fault.Event{Name: fmt.Sprint("action ", len(events)), Do: do, KeepData: true,
-				When: fault.When{At: sim.Time(a.At)}, Nodes: []fault.Selector{node}})
+			events = append(events, fault.Event{Name: fmt.Sprint("action ", len(events)), Do: do,
+				When: fault.When{At: sim.Time(a.At)}, Nodes: []fault.Selector{node},
+				KeepData: r.scenario.Strategies[0].Settings.Node.AppendOnly})
 		}
 	}
 	return events

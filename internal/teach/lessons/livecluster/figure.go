@@ -7,9 +7,9 @@
 package livecluster
 
 import (
-	"cmp"
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
 	"time"
 
@@ -30,33 +30,33 @@ const (
 	afterwards     = 25 * time.Second // least time that a run continues after its last action
 )
 
-// A Spec is what the author of a lesson says about a cluster figure. See docs/guides/teach.md.
+// A Spec is what the author of a lesson says about a cluster figure. See docs/guides/write-lessons.md.
 type Spec struct {
-	Faults   bool     // the reader can kill, isolate and restore nodes
-	Send     []string // commands that the reader can send, such as "GET cart:1"
-	Migrate  string   // name of the scenario's move-slots event that the reader controls
+	Faults   bool            // the reader can kill, isolate and restore nodes
+	Send     []string        // commands that the reader can send, such as "GET cart:1"
+	Migrate  string          // name of the scenario's move-slots event that the reader controls
+	Setup    []figure.Action // have been taken when the reader begins
 	Task     []Task
 	Solved   string          // shown when all tasks are done
 	Solution []figure.Action // must complete the tasks
 }
 
 // A Task is done at the first note of the kind Until that follows the previous task.
-// If a note of the kind TooLate comes first, the reader gets the Hint.
 type Task struct {
 	Text, Until string
-	TooLate     string `toml:"too_late"`
-	Hint        string
+	Hints       map[string]string // what to tell the reader if a note of another kind comes first, by that kind
 }
 
 func (t *Task) check() error {
-	switch {
-	case t.Text == "":
+	if t.Text == "" {
 		return errors.New("each [[task]] needs a text")
-	case (t.TooLate == "") != (t.Hint == ""):
-		return fmt.Errorf("task %q: too_late and hint go together", t.Text)
 	}
-	return cmp.Or(schema.CheckChoice("until", t.Until, milestones),
-		schema.CheckChoice("too_late", cmp.Or(t.TooLate, t.Until), milestones))
+	for _, kind := range slices.Sorted(maps.Keys(t.Hints)) {
+		if err := schema.CheckChoice("cause of a hint", kind, milestones); err != nil {
+			return err
+		}
+	}
+	return schema.CheckChoice("until", t.Until, milestones)
 }
 
 // Settings returns the changes that a scenario needs before it is passed to [New].
@@ -110,6 +110,14 @@ func New(s *scenario.Scenario, spec *Spec) (*Figure, error) {
 	return f, nil
 }
 
+// start returns the moment at which the reader takes over, when the setup has had its effect.
+func (f *Figure) start() time.Duration {
+	if len(f.spec.Setup) == 0 {
+		return 0
+	}
+	return f.spec.Setup[len(f.spec.Setup)-1].At.Truncate(frameInterval) + frameInterval
+}
+
 // movingSlot returns the slot that the reader migrates. There must be one.
 func (f *Figure) movingSlot() slots.Slot { return f.move.Ranges[0].First }
 
@@ -148,7 +156,7 @@ func (f *Figure) Record() (*figure.Cluster, *figure.Clip, error) {
 		return nil, nil, fmt.Errorf(`the solution does not complete the task %q. List the actions that do, `+
 			`as in solution = [{ at = "1s", do = "kill", on = "A" }]`, f.spec.Task[len(solved.Done)].Text)
 	}
-	c := &figure.Cluster{HasClient: idle.hasClient(), HasFaults: f.spec.Faults,
+	c := &figure.Cluster{HasClient: idle.hasClient(), HasFaults: f.spec.Faults, Start: f.start(),
 		Send: append([]string{}, f.spec.Send...), Tasks: []string{}, Solved: f.spec.Solved, Solution: f.spec.Solution}
 	for _, shard := range idle.shards {
 		c.Shards = append(c.Shards, describeRange(shard))
@@ -156,7 +164,7 @@ func (f *Figure) Record() (*figure.Cluster, *figure.Clip, error) {
 	for _, task := range f.spec.Task {
 		c.Tasks = append(c.Tasks, task.Text)
 	}
-	still.Until, still.Frames, still.Messages = 0, still.Frames[:1], []figure.Message{}
+	still.Until, still.Frames, still.Messages = f.start(), still.Frames[:1], []figure.Message{}
 	return c, still, nil
 }
 

@@ -99,7 +99,14 @@ func TestNotes(t *testing.T) {
 		"isolated minority":    {"1s isolate A", "A cannot reach a majority", "no-majority", nil},
 		"brief isolation":      {"1s isolate A, 1.5s restore A", `\[no-failover] A`, "pfail", nil},
 		"late return":          {"1s isolate A, 9s restore A", `promotion.*\[demotion] A`, "no-failover|lost", nil},
-		"both faults undone":   {"1s isolate A, 1.1s kill A, 1.2s restore A", `\[no-failover] A`, "promotion", nil},
+		"both faults undone":   {"1s isolate A, 1.1s kill A, 1.2s restore A", `\[quick-restart] A`, "promotion", nil},
+		"quick restart": {"1s kill A, 1.5s restore A",
+			`without its data.*\[quick-restart] A.*\[empty-replica] D`, "no-failover|promotion", []string{redis7}},
+		"quick restart with an AOF": {"1s kill A, 1.5s restore A",
+			`from disk.*\[quick-restart] A`, "empty-replica", []string{redis7, "node.appendonly=true"}},
+		"restart after a failover": {"1s kill A, 9s restore A", `\[demotion] A`, "empty-replica|quick", nil},
+		"no steady traffic": {"1s isolate A, 9s restore A, 20s send INCR n:1",
+			`A replies MOVED.*D answers`, "recovery|client reload", []string{"workload.n.rate=0/s"}},
 		"repeated clicks": {"1s kill A, 1.1s kill A, 1.2s restore A, 1.3s restore A",
 			"restarts", "restarts(.|\n)*restarts", nil},
 		"return to stale timers":    {"0.7s isolate A, 3.2s restore A", "", "no-majority", []string{redis7}},
@@ -109,19 +116,19 @@ func TestNotes(t *testing.T) {
 		"early repair": {open + ", 3s kill C, 3.1s migrate, 3.2s restore C, 3.3s migrate",
 			"left-open", `error(.|\n)*error|repair`, nil},
 		"failure before any key": {"1s migrate, 2s kill B, 2.1s migrate, 2.2s restore B, 6s migrate",
-			`before any key.*\[repair]`, "left-open|F is ready", nil},
-		"target down at first": {"1s kill C, 1.1s migrate, 1.2s restore C, 5s migrate", "B marks", "error", nil},
+			`before any key.*\[repair]`, "left-open|IMPORTING: F", nil},
+		"target down at first": {"1s kill C, 1.1s migrate, 1.2s restore C, 5s migrate", "MIGRATING: B", "error", nil},
 		"restarted replica": {"1s kill A, 1.1s kill D, 9s restore D",
-			"D may not start an election. It has not been in sync", "epoch", []string{redis7}},
+			`\[no-election] D may not start an election. It has not been in sync`, "epoch", []string{redis7}},
 		"lost write": {"1s isolate A, 1.2s send INCR n:1, 9s restore A",
 			`\[unreplicated-write].*\[lost-write] A .* 1 acknowledged write`, "no-failover", nil},
 		"safe write": {"1s send INCR n:1, 2s isolate A, 9s restore A", "demotion", "-write]", nil},
 		"ASK": {open + ", 3s send GET {c}:0, 4s send GET {c}:1",
 			`1 of the slot's 2 keys.*\[ASK] B`, `MOVED|slot map|\[ASK](.|\n)*\[ASK]`, nil},
 		"MOVED": {open + ", 3s migrate, 4s migrate, 5s send GET {c}:0, 6s send GET {c}:0",
-			`\[handover] C.*\[MOVED] B.*slot 7365 → C.*\[reply] C`, "ASK", nil},
+			`\[handover] SETSLOT NODE: C.*\[MOVED] B.*slot 7365 → C.*\[reply] C`, "ASK", nil},
 		"TRYAGAIN":   {open + ", 3s send MGET {c}:0 {c}:1", `\[TRYAGAIN] B`, "answers", nil},
-		"tool waits": {"1s migrate", "migrating", "keys-moved", nil},
+		"tool waits": {"1s migrate", "MIGRATING", "keys-moved", nil},
 		"repair": {open + ", 3s kill C, 3.1s migrate, 3.2s migrate, 3.3s restore C, 7s migrate",
 			`\[left-open].*restarts.*\[repair]`, `\[repair](.|\n)*restarts`, nil},
 		"atomic": {"1s migrate, 2s send MGET {c}:0 {c}:1, 9s send GET {c}:0",
@@ -295,7 +302,8 @@ func TestRepliesShowValues(t *testing.T) {
 }
 
 func TestHint(t *testing.T) {
-	f, err := newFigure(Spec{Faults: true, Task: []Task{{"Prevent it.", "no-failover", "promotion", "Be quicker."}}})
+	task := Task{"Prevent it.", "no-failover", map[string]string{"promotion": "Be quicker."}}
+	f, err := newFigure(Spec{Faults: true, Task: []Task{task}})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -305,6 +313,24 @@ func TestHint(t *testing.T) {
 	}
 	if done := play(t, f, Request{Actions: script("1s isolate A, 1.1s restore A, 5s kill B")}); len(done.Hints) > 0 {
 		t.Errorf("hints = %v after the task is done", done.Hints)
+	}
+}
+
+// The reader begins where the setup ends, and gets no credit for it.
+func TestSetup(t *testing.T) {
+	f, err := newFigure(Spec{Migrate: "move", Setup: script("100ms migrate, 200ms migrate"),
+		Task:     []Task{{Text: "Move more.", Until: "all-keys-moved", Hints: map[string]string{"keys-moved": "No."}}},
+		Solution: script("1s migrate")})
+	if err != nil {
+		t.Fatal(err)
+	}
+	c, still, err := f.Record()
+	if err != nil {
+		t.Fatal(err)
+	}
+	onTarget := still.Frames[0].Nodes[2].Keys
+	if c.Start != still.Frames[0].At || onTarget[0].Present == onTarget[1].Present || len(still.Hints) > 0 {
+		t.Errorf("the figure starts at %v with the hints %v, and the frame %+v", c.Start, still.Hints, still.Frames[0])
 	}
 }
 

@@ -49,7 +49,8 @@ type run struct {
 }
 
 // simulate returns a finished run.
-func (f *Figure) simulate(req *Request) (*run, error) {
+func (f *Figure) simulate(readers *Request) (*run, error) {
+	req := &Request{slices.Concat(f.spec.Setup, readers.Actions), max(readers.From, f.start()), readers.Observer}
 	if err := f.check(req); err != nil {
 		return nil, err
 	}
@@ -60,7 +61,7 @@ func (f *Figure) simulate(req *Request) (*run, error) {
 	}
 	const step = 10 * time.Second // The scale of the page's timeline should not change with every action.
 	r.end = sim.Time((last + afterwards + step - 1).Truncate(step))
-	r.from = sim.Time(min(max(req.From, 0), time.Duration(r.end)).Truncate(frameInterval))
+	r.from = sim.Time(min(req.From, time.Duration(r.end)).Truncate(frameInterval))
 	r.until = min(r.from.Add(clipLength), r.end)
 
 	var err error
@@ -180,12 +181,12 @@ func (r *run) checkTasks(c *figure.Clip) {
 		if len(c.Done) == len(r.spec.Task) {
 			return
 		}
-		switch task := r.spec.Task[len(c.Done)]; note.Kind {
-		case "":
-		case task.Until:
+		switch task := r.spec.Task[len(c.Done)]; {
+		case note.At < r.start():
+		case note.Kind == task.Until:
 			c.Done = append(c.Done, note.At)
-		case task.TooLate:
-			c.Hints = append(c.Hints, figure.Hint{At: note.At, Task: len(c.Done), Text: task.Hint})
+		case task.Hints[note.Kind] != "":
+			c.Hints = append(c.Hints, figure.Hint{At: note.At, Task: len(c.Done), Text: task.Hints[note.Kind]})
 		}
 	}
 }

@@ -17,12 +17,16 @@ import (
 
 // The kinds of notes that a task can wait for.
 const (
+	killed       = "kill"               // the reader kills a node
 	suspected    = "pfail"              // a connected primary flags a node PFAIL
 	failed       = "fail"               // a majority agrees
 	promoted     = "promotion"          // a replica wins its election
 	demoted      = "demotion"           // a primary becomes a replica
 	recovered    = "recovery"           // the client gets its first reply from a promoted replica
-	spared       = "no-failover"        // a primary is back from a fault before it has been replaced
+	spared       = "no-failover"        // a primary is reconnected before it is flagged FAIL
+	restarted    = "quick-restart"      // a killed primary is back before it has been replaced
+	emptied      = "empty-replica"      // a replica has copied a primary that has no keys
+	noElection   = "no-election"        // a replica may not replace its primary
 	noMajority   = "no-majority"        // a connected primary sees no majority
 	unreplicated = "unreplicated-write" // a primary acknowledges the reader's write while no replica can receive it
 	writeLost    = "lost-write"
@@ -40,8 +44,9 @@ const (
 )
 
 // milestones lists those kinds.
-var milestones = []string{suspected, failed, promoted, demoted, recovered, spared, noMajority, unreplicated, writeLost,
-	rejected, keysMoved, allMoved, asked, moved, tryAgain, answered, whileCopied, leftOpen, repaired, handedOver}
+var milestones = []string{killed, suspected, failed, promoted, demoted, recovered, spared, restarted, emptied,
+	noElection, noMajority, unreplicated, writeLost, rejected, keysMoved, allMoved, asked, moved, tryAgain, answered,
+	whileCopied, leftOpen, repaired, handedOver}
 
 // reasons explains why a replica starts no election, or a primary refuses its vote.
 var reasons = map[wire.Reason]string{
@@ -71,6 +76,7 @@ type story struct {
 type outage struct {
 	began, suspected, failed, promoted sim.Time
 	successor                          slots.Owner // from the promotion until the client has reached it, or slots.None
+	hasRestarted                       bool        // the primary has been killed, and has started again
 	isOver                             bool        // the primary is back, in whatever role
 }
 
@@ -110,7 +116,7 @@ func (r *run) narrate() {
 	r.narrateReturns()
 	for ; r.losses < len(r.History.Losses); r.losses++ {
 		if loss := r.History.Losses[r.losses]; loss.Writes > 0 {
-			r.note(writeLost, "%v takes its new primary's data, and loses %v.",
+			r.note(writeLost, "%v discards its data, and the cluster loses %v.",
 				slots.Owner(loss.Node), text.Plural(loss.Writes, "acknowledged write"))
 		}
 	}
@@ -137,12 +143,19 @@ func (r *run) narrateFault(e wire.Event) {
 	switch e.Kind {
 	case wire.EventKill:
 		wasConnected = !r.isolated[node]
-		r.note("", "%v is killed.", node)
+		r.note(killed, "%v is killed.", node)
 	case wire.EventPartition:
 		wasConnected = r.Nodes[node].Up()
 		r.note("", "%v is cut off from the other nodes, but not from clients.", node)
 	case wire.EventRestart:
-		r.note("", "%v restarts, and loads its data from disk. Its timers start over.", node)
+		if e.A == 1 {
+			r.note("", "%v restarts, and loads its data from disk. Its timers start over.", node)
+		} else {
+			r.note("", "%v restarts without its data, which was only in memory. Its timers start over.", node)
+		}
+		if o := r.outages[node]; o != nil && !o.isOver {
+			o.hasRestarted = true
+		}
 	case wire.EventHeal:
 		r.note("", "%v is reconnected.", node)
 	}
@@ -171,7 +184,10 @@ func (r *run) narrateReturns() {
 			continue
 		}
 		kind := ""
-		if o.failed == 0 && r.countOwners() == numShards { // Only its timely return has prevented a failover.
+		switch {
+		case o.hasRestarted:
+			kind = restarted
+		case o.failed == 0 && r.countOwners() == numShards: // Only its timely return has prevented a failover.
 			kind = spared
 		}
 		r.note(kind, "%v answers again, and stays primary.", node)
@@ -255,7 +271,7 @@ func (r *run) narrateSuspicion(node, suspect slots.Owner) {
 func (r *run) narrateElection(e wire.Event) {
 	switch e.Kind {
 	case wire.EventNoElection:
-		r.note("", "%v may not start an election. %v", e.Node, reasons[e.Reason])
+		r.note(noElection, "%v may not start an election. %v", e.Node, reasons[e.Reason])
 	case wire.EventElectionScheduled:
 		r.scheduledAt[e.Node] = e.At
 		if e.A > 0 {
@@ -290,15 +306,20 @@ func (r *run) narrateElection(e wire.Event) {
 		if len(r.commands) > 0 {
 			r.note("", "%v cannot continue from its own data, and asks %v for a full copy.", e.Node, e.About)
 		}
+	case wire.EventSynced:
+		if r.Nodes[e.Node].DB().CountOwned(r.Nodes[e.Node].GossipState().Table(), e.About) == 0 {
+			r.note(emptied, "%v has replaced its data with a copy of %v's. Now neither has any keys.", e.Node, e.About)
+		}
 	case wire.EventBecameReplica:
 		r.note(demoted, "%v learns that %v has a higher epoch, and becomes its replica.", e.Node, e.About)
 	}
 }
 
 // narrateRecovery notes the length of an outage when the client gets its first reply from the promoted replica.
+// Without steady traffic, that would measure only how long the reader has waited to send a command.
 func (r *run) narrateRecovery(at sim.Time, node slots.Owner) {
 	for id, o := range r.outages {
-		if o != nil && o.successor == node {
+		if o != nil && o.successor == node && r.hasSteadyTraffic() {
 			total, parts := r.describeWaits(o, at)
 			primary := slots.Owner(id)
 			r.noteAt(at, recovered, "The client reaches %v, %v after %v went away.", node, seconds(total), primary)
@@ -342,12 +363,16 @@ func (r *run) narrateMigration(e wire.Event) {
 		}
 		r.isRepairing = false
 	case wire.EventSlotImporting:
-		r.note("", "%v is ready to import slot %d from %v.", e.Node, e.A, e.About)
+		r.note("", "SETSLOT IMPORTING: %v is ready to import slot %d from %v.", e.Node, e.A, e.About)
 	case wire.EventSlotMigrating:
-		r.note("", "%v marks slot %d as migrating to %v, but still owns it.", e.Node, e.A, e.About)
+		r.note("", "SETSLOT MIGRATING: %v will send slot %d to %v, but still owns it.", e.Node, e.A, e.About)
 	case wire.EventSlotOwner:
 		if r.move != nil && e.Node == r.target && e.About == r.target && e.A == int64(r.movingSlot()) && e.A == e.B {
-			r.note(handedOver, "%v owns slot %d from now on.", e.Node, e.A)
+			command := "SETSLOT NODE: "
+			if r.move.Tool.Atomic {
+				command = ""
+			}
+			r.note(handedOver, "%v%v owns slot %d from now on.", command, e.Node, e.A)
 		}
 	case wire.EventAtomicSnapshot:
 		r.note("", "%v starts to copy the slot to %v. It keeps all keys, and serves them as usual.", e.Node, e.About)
@@ -380,9 +405,9 @@ func (r *run) narrateKeys() {
 			return n.Kind == keysMoved && r.Sched.Now().Sub(sim.Time(n.At)) < time.Millisecond
 		})
 		if total := len(r.Index.KeysIn(r.movingSlot())); count < total {
-			r.note(keysMoved, "%v now has %d of the slot's %d keys.", r.target, count, total)
+			r.note(keysMoved, "MIGRATE: %v now has %d of the slot's %d keys.", r.target, count, total)
 		} else {
-			r.note(allMoved, "%v now has all keys of the slot.", r.target)
+			r.note(allMoved, "MIGRATE: %v now has all keys of the slot.", r.target)
 		}
 	}
 	r.keysOnTarget = count

@@ -35,6 +35,11 @@ type outcome struct {
 // hasClient reports whether the scenario has sent requests so far, or the reader can.
 func (r *run) hasClient() bool { return len(r.outcomes) > 0 || len(r.commands) > 0 }
 
+// hasSteadyTraffic reports whether the scenario has sent requests so far.
+func (r *run) hasSteadyTraffic() bool {
+	return slices.ContainsFunc(r.outcomes, func(o outcome) bool { return !o.isReader })
+}
+
 func (r *run) watchTraffic() {
 	r.Net.Watch = r.onMessage
 	record := r.Client.OnFailure

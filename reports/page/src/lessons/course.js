@@ -3,6 +3,7 @@ import { Engine, hasEngine } from "../engine.js";
 import { isDark, systemDarkMode } from "../theme.js";
 import { ClusterFigure } from "./cluster/figure.js";
 import { Figure } from "./figure.js";
+import { offerFullScreen } from "./full-screen.js";
 import { Progress } from "./progress.js";
 
 /** Explains an engine that does not start. */
@@ -24,7 +25,13 @@ export class Course {
   constructor(lessons) {
     this.#lessons = lessons;
     this.#progress = new Progress(lessons.map(({ id }) => id).join());
-    this.#markFinished();
+    for (const [index, article] of this.#articles.entries()) {
+      // Each task and quiz is marked with the fact that is recorded once it is solved.
+      for (const [i, figure] of article.querySelectorAll("figure").entries())
+        if (lessons[index].figures[i].has_task) figure.dataset.fact = `solved-${i}`;
+      for (const [i, quiz] of article.querySelectorAll(".quiz").entries()) quiz.dataset.fact = `correct-${i}`;
+      this.#showProgress(index);
+    }
     byId("reset-progress").onclick = () => {
       if (!confirm("Forget your answers and solved tasks in all lessons?")) return;
       this.#progress.clear();
@@ -59,13 +66,15 @@ export class Course {
     return this.#lessons.find(({ id }) => id === this.#progress.get("last"))?.id;
   }
 
-  /** Shows "lesson" or "lesson/step". An unknown name shows the first lesson and a notice. */
+  /** Shows "lesson" or "lesson/step". An unknown name shows the beginning and a notice. */
   show(path, { focus = false } = {}) {
-    const [id, step] = path.split("/");
+    const [id, step] = decodeFragment(path).split("/");
     const found = this.#lessons.findIndex((lesson) => lesson.id === id);
     const index = Math.max(0, found);
-    byId("bad-link").hidden = found >= 0 || path === "";
     const article = this.#articles[index];
+    const sections = found >= 0 && step ? [...article.querySelectorAll("section")] : [];
+    const section = sections.find(({ dataset }) => dataset.step === step);
+    byId("bad-link").hidden = step ? Boolean(section) : found >= 0 || id === "";
     if (index !== this.#current) {
       this.#current = index;
       this.#progress.set("last", article.dataset.lesson);
@@ -74,7 +83,7 @@ export class Course {
       for (const link of byId("contents").querySelectorAll("a"))
         link.ariaCurrent = link.hash === `#${article.dataset.lesson}` ? "page" : null;
       // The report of an exercise would give away its answer.
-      byId("course-report").hidden = !hasEngine() || article.querySelector(".spoiler") !== null;
+      byId("course-report").hidden = !hasEngine() || this.#lessons[index].is_exercise;
       byId("course-report").href = article.querySelector(".report").href;
       document.title = `${this.#lessons[index].title} · hotslot`;
       if (this.#figures[index]) this.#redraw();
@@ -82,9 +91,8 @@ export class Course {
     }
     byId("contents").open = this.#wide.matches;
 
-    const section = found >= 0 ? article.querySelectorAll("section")[Number(step)] : undefined;
     if (section) {
-      if (section.hidden) this.#revealSpoilers(index);
+      if (section.hidden) this.#record(index, "revealed");
       section.scrollIntoView();
     } else {
       scrollTo(0, 0);
@@ -103,53 +111,56 @@ export class Course {
 
   #record(index, fact) {
     this.#progress.set(this.#nameOf(index, fact), true);
-    this.#markFinished();
+    this.#showProgress(index);
   }
 
   #isRecorded(index, fact) {
     return this.#progress.has(this.#nameOf(index, fact));
   }
 
-  /** Marks in the contents each lesson whose tasks have been solved and whose quizzes answered correctly. */
-  #markFinished() {
-    for (const [index, { id, figures }] of this.#lessons.entries()) {
-      const tasks = (figures ?? []).flatMap((data, i) =>
-        data.is_goal || data.live?.has_goal ? [`solved-${i}`] : [],
-      );
-      const quizzes = Array.from(this.#articles[index].querySelectorAll(".quiz"), (_, i) => `correct-${i}`);
-      const isFinished = ["opened", ...tasks, ...quizzes].every((fact) => this.#isRecorded(index, fact));
-      byId("contents").querySelector(`[href="#${id}"] .finished`).hidden = !isFinished;
-    }
-  }
-
-  /** Shows the steps that explain an exercise. */
-  #revealSpoilers(index) {
+  /**
+   * Marks a lesson in the contents if its tasks have been solved and its quizzes answered correctly. In an
+   * exercise, it also shows the steps up to the first that is not solved, or all if the reader has given up.
+   */
+  #showProgress(index) {
+    const { id, is_exercise: isExercise } = this.#lessons[index];
     const article = this.#articles[index];
-    if (!article.querySelector(".spoiler[hidden]")) return;
-    for (const section of article.querySelectorAll(".spoiler")) section.hidden = false;
-    article.querySelector(".give-up")?.remove();
-    this.#record(index, "revealed");
-    this.#redraw(); // A hidden figure has no size.
+    const isSolved = (part) =>
+      [...part.querySelectorAll("[data-fact]")].every(({ dataset }) => this.#isRecorded(index, dataset.fact));
+    const isFinished = this.#isRecorded(index, "opened") && isSolved(article);
+    byId("contents").querySelector(`[href="#${id}"] .finished`).hidden = !isFinished;
+    if (!isExercise) return;
+
+    const sections = [...article.querySelectorAll("section")];
+    const current = this.#isRecorded(index, "revealed") ? -1 : sections.findIndex((s) => !isSolved(s));
+    for (const [i, section] of sections.entries()) section.hidden = current >= 0 && i > current;
+    article.querySelector(".give-up").hidden = current < 0;
+    if (index === this.#current) this.#redraw(); // A hidden figure has no size.
   }
 
   #setUpQuiz(index, quiz, number) {
-    const buttons = [...quiz.querySelectorAll("button")];
-    const status = quiz.querySelector("[role=status]");
-    const name = this.#nameOf(index, `choice-${number}`);
-    for (const [choice, button] of buttons.entries()) {
-      const isCorrect = "correct" in button.dataset;
-      const show = () => {
-        for (const other of buttons) other.ariaPressed = other === button;
-        status.className = isCorrect ? "feedback good" : "feedback bad";
-        setChildren(status, button.nextElementSibling.content.cloneNode(true));
-      };
-      button.onclick = () => {
-        show();
-        this.#progress.set(name, choice);
-        if (isCorrect) this.#record(index, `correct-${number}`);
-      };
-      if (this.#progress.get(name) === String(choice)) show();
-    }
+    const buttons = [...quiz.querySelectorAll(":scope > button")];
+    const [form, input, status] = ["form", "input", "[role=status]"].map((part) => quiz.querySelector(part));
+    const name = this.#nameOf(index, `answer-${number}`);
+    const show = (answer) => {
+      const isSame = ({ textContent }) => normalize(textContent) === normalize(answer);
+      const button = buttons.find(isSame);
+      const feedback = (button ?? form)?.nextElementSibling;
+      if (!feedback) return;
+      const isCorrect = Boolean(button) && "correct" in button.dataset;
+      for (const other of buttons) other.ariaPressed = other === button;
+      if (input) input.value = answer;
+      status.className = isCorrect ? "feedback good" : "feedback bad";
+      setChildren(status, feedback.content.cloneNode(true));
+      this.#progress.set(name, answer);
+      if (isCorrect) this.#record(index, quiz.dataset.fact);
+    };
+    for (const button of buttons) button.onclick = () => show(button.textContent);
+    form?.addEventListener("submit", (event) => {
+      event.preventDefault();
+      show(input.value);
+    });
+    if (this.#progress.get(name)) show(this.#progress.get(name));
   }
 
   /** Runs a request after all earlier ones, so that one figure cannot supersede another's. */
@@ -176,15 +187,11 @@ export class Course {
       next && el("a", { href: `#${next.id}`, rel: "next" }, `${next.title} →`),
     );
 
-    const firstSpoiler = article.querySelector(".spoiler");
-    const giveUp = () => {
-      this.#revealSpoilers(index);
-      firstSpoiler.querySelector("h2").focus();
-    };
-    firstSpoiler?.before(
-      el("button", { type: "button", class: "give-up", onclick: giveUp }, "Show the answer"),
-    );
-    if (this.#isRecorded(index, "revealed")) this.#revealSpoilers(index);
+    article.querySelector(".give-up")?.addEventListener("click", () => {
+      const next = article.querySelector("section[hidden] h2");
+      this.#record(index, "revealed");
+      next.focus();
+    });
 
     const simulate = (figure) => this.#simulate({ file, figure }, { [file]: scenario });
     // The engine's first run is several times slower than later ones, so get it over with.
@@ -198,15 +205,30 @@ export class Course {
     return (figures ?? []).map((data, i) => {
       if (data.live) this.#firstRun.then(({ hasStopped }) => hasStopped && disableLiveControls(elements[i]));
       const wasSolved = this.#isRecorded(index, `solved-${i}`);
-      const onSolved = () => {
-        this.#record(index, `solved-${i}`);
-        if (data.is_goal) this.#revealSpoilers(index);
-      };
+      const onSolved = () => this.#record(index, `solved-${i}`);
+      // Links that replay a run contain this ID, so it must not change when other steps do.
+      const section = elements[i].closest("section");
+      const position = [...section.querySelectorAll("figure")].indexOf(elements[i]);
+      const figureId = [id, section.dataset.step, position].filter(Boolean).join("-");
       const Type = data.cluster ? ClusterFigure : Figure;
-      return new Type(elements[i], data, `${id}-${i}`, { onSolved, wasSolved, simulate });
+      const figure = new Type(elements[i], data, figureId, { onSolved, wasSolved, simulate });
+      offerFullScreen(elements[i], () => figure.draw());
+      return figure;
     });
   }
 }
+
+/** Returns the text of a part of a URL, or the part itself if it is malformed. */
+function decodeFragment(part) {
+  try {
+    return decodeURIComponent(part);
+  } catch {
+    return part;
+  }
+}
+
+/** Returns an answer without what a reader may type differently: its case, its spacing and quotation marks. */
+const normalize = (answer) => answer.toLowerCase().replace(/[\s"']/g, "");
 
 /** Tells the reader that a figure's live controls do not work, and turns them off. */
 function disableLiveControls(figure) {

@@ -2,13 +2,14 @@ import { el, setChildren } from "../dom.js";
 import { curvePicture, loadPicture, timelinePicture } from "./charts.js";
 import { hashPicture } from "./hash.js";
 import { LiveControls } from "./live.js";
+import { Options } from "./options.js";
 import { requestsPicture } from "./requests.js";
 
 /**
  * The types of figure. Each is a function of a container, the figure's data (a page.Figure), a unique
- * ID and any LiveControls. It returns a function that draws a view of the figure. That function's second
- * argument is true if the reader has just changed a control. For an animation, it returns the
- * Playback.
+ * ID, and a function that takes the verdict if the picture checks its own task. It returns a function that
+ * draws a view of the figure. That function's second argument is true if the reader has just changed a
+ * control. For an animation, it returns the Playback.
  */
 const PICTURES = {
   hash: hashPicture,
@@ -32,8 +33,7 @@ export class Figure {
   #data;
   #onSolved;
   #wasSolved;
-  #selection; // The index of each control's selected option.
-  #buttons;
+  #options;
   #drawPicture;
   #element;
   #simulate;
@@ -61,36 +61,22 @@ export class Figure {
     }
     this.#data = data;
     this.#onSolved = onSolved;
-    this.#selection = data.controls.map((control) => control.default);
     this.#wasSolved = wasSolved;
-    if (wasSolved && data.is_goal)
-      this.#selection = selectionOf(
-        data,
-        data.views.findIndex(({ works }) => works),
-      );
-    this.#buttons = data.controls.map(({ options }, control) =>
-      options.map((label, option) =>
-        el("button", { type: "button", onclick: () => this.#select(control, option) }, label),
-      ),
-    );
+    this.#options = new Options(data.controls, () => this.#select());
+    if (wasSolved && data.has_fixes) {
+      const fix = data.views.findIndex(({ works }) => works);
+      this.#options.select(selectionOf(data, fix));
+    }
     const picture = el("div", { class: `picture ${data.type}` });
-    const controls = data.controls.map(({ label }, i) =>
-      el(
-        "fieldset",
-        { class: data.is_goal ? "options fixes" : "options" },
-        el("legend", {}, label),
-        el("div", {}, this.#buttons[i]),
-      ),
-    );
     // The results follow the controls, so that the reader sees both, even if the picture is cut off.
-    const results = el(
+    const results = el("div", { role: "status" }, data.has_task && this.#task, this.#stats);
+    const panel = el(
       "div",
-      { role: "status" },
-      data.live?.has_goal && this.#task,
-      data.is_goal && this.#caption,
-      this.#stats,
+      { class: data.has_fixes && data.controls.length === 1 ? "panel fixes" : "panel" },
+      this.#options.elements,
+      this.#live?.element,
+      this.#error,
     );
-    const panel = el("div", { class: "panel" }, controls, this.#live?.element, this.#error);
     const hasControls = panel.querySelector("button, input") !== null;
     if (hasControls) panel.append(results);
     element.classList.toggle("has-panel", hasControls);
@@ -99,9 +85,9 @@ export class Figure {
       panel,
       el("div", { class: "stage" }, picture, this.#busy),
       !hasControls && results,
-      !data.is_goal && el("div", { role: "status" }, this.#caption),
+      !data.has_fixes && el("div", { role: "status" }, this.#caption),
     );
-    this.#drawPicture = PICTURES[data.type](picture, data, id, this.#live);
+    this.#drawPicture = PICTURES[data.type](picture, data, id, (verdict) => this.#showVerdict(verdict));
     this.draw();
     if (this.#live && this.#playback) this.#playback.onContinue = () => this.#live.continue();
   }
@@ -109,31 +95,27 @@ export class Figure {
   /** Draws the selected view at the current size. */
   draw(changed = false) {
     const view = this.#view;
-    this.#showSelection();
     this.#live?.show(view);
     setChildren(
       this.#stats,
       (view.stats ?? []).map(([name, value]) => el("div", {}, el("dt", {}, name), el("dd", {}, value))),
     );
-    this.#task.className = view.works ? "feedback good" : "feedback bad";
-    const unsolved = this.#wasSolved
-      ? [el("b", {}, "Not solved."), " You solved it earlier."]
-      : el("b", {}, "Not solved yet.");
-    setChildren(this.#task, view.works ? el("b", {}, "Solved.") : unsolved);
-    const isGoal = Boolean(this.#data.is_goal);
-    if (isGoal) this.#caption.className = view.works ? "feedback good" : "feedback bad";
-    setChildren(this.#caption, isGoal && el("b", {}, view.works ? "Fixed. " : "Not fixed. "), view.caption);
+    this.#caption.textContent = view.caption;
+    this.#showVerdict(view);
     this.#playback = this.#drawPicture(view, changed); // This comes last, because it fills the remaining height.
-    if (changed && view.works) {
+  }
+
+  /** Says whether the task is solved, and if not, why. The caption of a fix is a part of that. */
+  #showVerdict({ works, hint, caption }) {
+    const [good, bad] = this.#data.has_fixes ? ["Fixed.", "Not fixed."] : ["Solved.", "Not solved yet."];
+    const earlier = this.#wasSolved && !this.#data.has_fixes && "Solved earlier, but not now.";
+    const reasons = [this.#data.has_fixes && caption, hint].filter(Boolean).map((reason) => ` ${reason}`);
+    this.#task.className = works ? "feedback good" : "feedback bad";
+    setChildren(this.#task, el("b", {}, works ? good : earlier || bad), reasons);
+    if (works && !this.#wasSolved) {
       this.#wasSolved = true;
       this.#onSolved();
     }
-  }
-
-  #showSelection() {
-    for (const [control, buttons] of this.#buttons.entries())
-      for (const [option, button] of buttons.entries())
-        button.ariaPressed = option === this.#selection[control];
   }
 
   #setBusy(isBusy) {
@@ -144,14 +126,14 @@ export class Figure {
   get #view() {
     if (this.#liveView) return this.#liveView;
     const { controls, views } = this.#data;
-    return views[controls.reduce((index, { options }, i) => index * options.length + this.#selection[i], 0)];
+    return views[
+      controls.reduce((index, { options }, i) => index * options.length + this.#options.selection[i], 0)
+    ];
   }
 
-  #select(control, option) {
-    this.#selection[control] = option;
+  #select() {
     this.#live?.rewind();
     if (this.#live?.changes) {
-      this.#showSelection();
       this.#update();
       return;
     }
@@ -165,7 +147,11 @@ export class Figure {
    * makes in the meantime are combined into one more simulation, except that each key sent gets a result.
    */
   async #update() {
-    const latest = { source: this.#data.live.source, selection: [...this.#selection], ...this.#live.changes };
+    const latest = {
+      source: this.#data.live.source,
+      selection: this.#options.selection,
+      ...this.#live.changes,
+    };
     this.#pending = [...this.#pending.filter(({ send }) => send && send !== latest.send), latest];
     this.#setBusy(true);
     if (this.#isSimulating) return;

@@ -4,9 +4,13 @@ import { chartWidth, line, svg, text } from "../svg.js";
 import { crc16, SLOT_COUNT, slotOf, splitKey } from "./slots.js";
 
 const LETTERS = "ABCDEFGH";
+const CROSSSLOT = "CROSSSLOT Keys in request don't hash to the same slot";
 
-/** Shows how the keys that the reader types map to a checksum, a slot and a node. */
-export function hashPicture(container, { keys }, id) {
+/**
+ * Shows how the keys that the reader types map to a checksum, a slot and a node. With several keys, the
+ * task is to make one MGET of them work, and onVerdict is called with {works, hint}.
+ */
+export function hashPicture(container, { keys }, id, onVerdict) {
   let owners;
   const rows = keys.slice(0, LETTERS.length).map((key, i) => ({
     input: el("input", {
@@ -19,7 +23,6 @@ export function hashPicture(container, { keys }, id) {
     chain: el("div", { class: "chain", role: "status" }),
   }));
   const map = el("div");
-  const summary = el("p", { class: "key-summary", role: "status" });
   setChildren(
     container,
     rows.map(({ input, chain }, i) =>
@@ -32,7 +35,6 @@ export function hashPicture(container, { keys }, id) {
       ),
     ),
     map,
-    rows.length > 1 && summary,
   );
 
   function draw() {
@@ -51,21 +53,23 @@ export function hashPicture(container, { keys }, id) {
       );
     }
     setChildren(map, slotMap(chartWidth(map), owners, slots));
-    const groups = [...new Set(slots)].map((slot) => [
-      slot,
-      [...LETTERS].filter((_, i) => slots[i] === slot),
-    ]);
-    summary.textContent =
-      groups
-        .filter(([, letters]) => letters.length > 1)
-        .map(([slot, letters]) => `${new Intl.ListFormat("en").format(letters)} share slot ${slot}.`)
-        .join(" ") || "Each key has a slot of its own.";
+    if (rows.length > 1) onVerdict(judge(rows.map(({ input }) => input.value)));
   }
 
   return (view) => {
     owners = view.owners;
     draw();
   };
+}
+
+/** Says whether one MGET can read the given keys. */
+function judge(keys) {
+  const command = `MGET ${[...LETTERS.slice(0, keys.length)].join(" ")}`;
+  const slots = new Set(keys.map(slotOf));
+  if (new Set(keys).size < keys.length)
+    return { hint: "Two of the names are the same, so they are one key." };
+  if (slots.size > 1) return { hint: `${command} fails with “${CROSSSLOT}”.` };
+  return { works: true, hint: `${command} works, because all keys are in slot ${[...slots]}.` };
 }
 
 /** Draws all slots as a bar that is divided among the primaries, with a pin for each key. */

@@ -30,12 +30,17 @@ export class LiveControls {
   #add = el(
     "button",
     { type: "button", "aria-label": "Add a primary", onclick: () => this.#addPrimaries(1) },
-    "Add",
+    "+",
   );
   #remove = el(
     "button",
     { type: "button", "aria-label": "Remove a primary", onclick: () => this.#addPrimaries(-1) },
-    "Remove",
+    "−",
+  );
+  #rebalance = el(
+    "button",
+    { type: "button", hidden: true, onclick: () => this.#change({ sharing: this.#primaries }) },
+    "Rebalance",
   );
   #results; // Maps each key that can be sent to the element that describes its latest request.
 
@@ -70,7 +75,7 @@ export class LiveControls {
           "fieldset",
           { class: "row" },
           el("legend", {}, "Primaries: ", this.#count),
-          el("div", {}, this.#add, this.#remove),
+          el("div", {}, this.#add, this.#remove, this.#rebalance),
         ),
       this.#board.element,
       send.length > 0 &&
@@ -107,13 +112,18 @@ export class LiveControls {
   show({ primaries, placement, added = 0 }) {
     this.#basePrimaries = primaries - added;
     if (placement) this.#board.setPlacement(placement);
+    this.#rebalance.hidden = !placement; // Without a board, an added primary gets its share at once.
     this.#showPrimaries();
+  }
+
+  get #primaries() {
+    return this.#basePrimaries + (this.#settings.added ?? 0);
   }
 
   #showPrimaries() {
     const added = this.#settings.added ?? 0;
-    this.#count.textContent = this.#basePrimaries + added;
-    this.#board.show(this.#basePrimaries + added, this.#settings.owners);
+    this.#count.textContent = this.#primaries;
+    this.#board.show(this.#primaries, this.#settings.owners);
     // Unlike disabled, ariaDisabled lets a button keep the keyboard focus.
     this.#add.ariaDisabled = added === this.#maxAdded;
     this.#remove.ariaDisabled = added === 0;
@@ -163,10 +173,10 @@ export class LiveControls {
     const added = (this.#settings.added ?? 0) + count;
     if (added < 0 || added > this.#maxAdded) return;
     // The slots of a removed primary return to their first owners.
-    const owners = Object.entries(this.#settings.owners ?? {}).filter(
-      ([, owner]) => owner < this.#basePrimaries + added,
-    );
-    this.#change({ added, owners: Object.fromEntries(owners) });
+    const primaries = this.#basePrimaries + added;
+    const owners = Object.entries(this.#settings.owners ?? {}).filter(([, owner]) => owner < primaries);
+    const sharing = Math.min(this.#settings.sharing ?? 0, primaries);
+    this.#change({ added, sharing, owners: Object.fromEntries(owners) });
   }
 
   #slider({ label, options, default: initial }, index) {

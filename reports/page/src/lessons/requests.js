@@ -4,6 +4,7 @@ import { SATURATED } from "../run.js";
 import { linePath } from "../scales.js";
 import { chartWidth, label, line, svg, text } from "../svg.js";
 import { clamp } from "../util.js";
+import { zoomOf } from "./full-screen.js";
 import { Playback } from "./playback.js";
 
 const NETWORK_SHARE = 0.75; // The part of a flight that is drawn outside the node.
@@ -93,7 +94,7 @@ export function requestsPicture(container, { hide = [] }) {
 /** Returns the greatest height of stage at which its whole figure fits on the screen. */
 function heightFor(stage) {
   const figure = stage.closest("figure");
-  const screen = document.documentElement.clientHeight;
+  const screen = document.documentElement.clientHeight / zoomOf(figure);
   // Make the stage the tallest part for a moment, so that a panel beside it does not count.
   stage.style.height = `${figure.offsetHeight}px`;
   const rest = figure.offsetHeight - stage.offsetHeight;

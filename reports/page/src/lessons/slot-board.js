@@ -1,6 +1,7 @@
 import { el, setChildren } from "../dom.js";
 import { formatRate, trimZeros } from "../format.js";
 import { sum } from "../util.js";
+import { zoomOf } from "./full-screen.js";
 
 const DRAG_PIXELS = 6; // A pointer that moves less than this is tapping.
 const ARROWS = { ArrowLeft: -1, ArrowRight: 1 };
@@ -141,7 +142,8 @@ export class SlotBoard {
     block.classList.add("held");
     block.onpointermove = ({ clientX, clientY }) => {
       hasMoved ||= Math.hypot(clientX - startX, clientY - startY) > DRAG_PIXELS;
-      if (hasMoved) block.style.translate = `${clientX - startX}px ${clientY - startY}px`;
+      const zoom = zoomOf(block);
+      if (hasMoved) block.style.translate = `${(clientX - startX) / zoom}px ${(clientY - startY) / zoom}px`;
     };
     block.onpointercancel = () => this.#draw();
     block.onpointerup = ({ clientX, clientY }) => {

@@ -1,4 +1,5 @@
 import { el, setChildren } from "../../dom.js";
+import { Options } from "../options.js";
 import { Picture } from "./picture.js";
 import { Run, SECOND } from "./run.js";
 
@@ -26,11 +27,11 @@ function logLine({ at, text, parts = [] }) {
   return el("p", {}, el("span", { class: "when" }, formatTime(at)), " ", el("span", {}, text, breakdown));
 }
 
-/** Returns the actions that the page's URL gives for the figure with the given ID, if any. */
-function linkedActions(id) {
+/** Returns the list that the page's URL gives under a name, if any. */
+function linkedList(name) {
   try {
-    const actions = JSON.parse(new URLSearchParams(location.search).get(id));
-    return Array.isArray(actions) && actions.every(Boolean) ? actions : undefined;
+    const list = JSON.parse(new URLSearchParams(location.search).get(name));
+    return Array.isArray(list) && !list.includes(null) ? list : undefined;
   } catch {
     return undefined;
   }
@@ -45,6 +46,7 @@ export class ClusterFigure {
   #data;
   #run;
   #picture;
+  #options;
   #onSolved;
   #demo = []; // The latest actions that were not the reader's own.
   #isPlaying = false;
@@ -74,15 +76,17 @@ export class ClusterFigure {
 
   /** The arguments are those of a Figure. */
   constructor(element, data, id, { onSolved, wasSolved, simulate }) {
-    const { cluster, live, views } = data;
+    const { cluster, controls, live, views } = data;
     this.#id = id;
     this.#data = cluster;
     this.#onSolved = onSolved;
-    const play = async (request) => {
-      const { view, error } = await simulate({ source: live.source, cluster: request });
+    const play = async (request, selection) => {
+      const { view, error } = await simulate({ source: live.source, selection, cluster: request });
       return { clip: view?.clip, error };
     };
-    this.#run = new Run(views[0].clip, play, (error) => this.#onClip(error));
+    // Another option replays the reader's actions with it.
+    this.#options = new Options(controls, () => this.#change({ selection: this.#options.selection }));
+    this.#run = new Run(views[0].clip, this.#options.selection, play, (error) => this.#onClip(error));
     this.#picture = new Picture(cluster, this.#run.frame, {
       act: (action) => this.#act(action),
       observe: (name) => this.#change({ observer: name === this.#run.observer ? "" : name }),
@@ -92,7 +96,7 @@ export class ClusterFigure {
     element.className = "cluster";
     setChildren(
       element,
-      live.has_goal &&
+      data.has_task &&
         el(
           "div",
           { class: wasSolved ? "tasks solved-before" : "tasks" },
@@ -101,16 +105,21 @@ export class ClusterFigure {
           // This copy reserves the space, so that the buttons do not move when the reader succeeds.
           el("p", { class: "feedback spacer" }, el("b", {}, "Solved. "), cluster.solved),
         ),
+      controls.length > 0 && el("div", { class: "settings live" }, this.#options.elements),
       this.#picture.element,
       this.#controls(),
       this.#error,
       this.#log,
       this.#clusterNodes,
     );
-    this.#link.hash = element.closest("section").querySelector("h2 a")?.hash ?? id.replace(/-\d+$/, "");
+    this.#link.hash =
+      element.closest("section").querySelector("h2 a")?.hash ?? element.closest("article").dataset.lesson;
 
-    this.#demo = linkedActions(id) ?? [];
-    if (this.#demo.length > 0) this.#run.change({ actions: this.#demo });
+    this.#demo = linkedList(id) ?? [];
+    if (this.#demo.length > 0) {
+      this.#options.select(linkedList(`${id}.options`) ?? this.#options.selection);
+      this.#run.change({ actions: this.#demo, selection: this.#options.selection });
+    }
     new IntersectionObserver((entries) => this.#onScroll(entries.at(-1)), { threshold: [0, 0.6] }).observe(
       element,
     );
@@ -157,6 +166,7 @@ export class ClusterFigure {
     if (error) {
       this.#error.hidden = false;
       this.#error.textContent = error;
+      this.#options.select(this.#run.selection);
       this.#setPlaying(false);
     }
     this.#show();
@@ -176,12 +186,12 @@ export class ClusterFigure {
 
   #restart(actions) {
     this.#demo = actions;
-    this.#change({ actions, time: 0, observer: "" });
+    this.#change({ actions, time: this.#data.start, observer: "" });
     this.#setPlaying(actions.length > 0 || !reducedMotion.matches);
   }
 
   #seek(time) {
-    this.#change({ time });
+    this.#change({ time: Math.max(time, this.#data.start) });
     this.#setPlaying(false);
   }
 
@@ -192,7 +202,8 @@ export class ClusterFigure {
   }
 
   #togglePlay() {
-    if (!this.#isPlaying) this.#change({ time: this.#run.time < this.#run.clip.end ? this.#run.time : 0 });
+    if (!this.#isPlaying)
+      this.#change({ time: this.#run.time < this.#run.clip.end ? this.#run.time : this.#data.start });
     this.#setPlaying(!this.#isPlaying);
   }
 
@@ -233,7 +244,7 @@ export class ClusterFigure {
     this.#slider.value = Math.floor(time / SLIDER_STEP);
     this.#slider.ariaValueText = formatTime(time);
     this.#picture.element.ariaBusy = isWaiting;
-    const isStarting = this.#isPlaying && clip.until === 0;
+    const isStarting = this.#isPlaying && clip.until === this.#data.start;
     this.#leaveView.hidden = !run.observer;
     setText(this.#leaveView, `Leave ${run.observer}'s view`);
     setText(this.#notice, isStarting ? "starting…" : run.featured.length > 0 ? "slow motion" : "");
@@ -248,19 +259,20 @@ export class ClusterFigure {
 
   /** Shows the notes, the tasks and the outcomes of requests up to the current moment. */
   #showOutline() {
-    const { clip, time, actions } = this.#run;
+    const { clip, time, actions, selection } = this.#run;
     const notes = clip.notes.filter(({ at }) => at <= time);
     const periods = Math.floor((time / clip.end) * clip.outcomes.length);
     const done = clip.done.filter((at) => at <= time).length;
-    const hint = clip.hints.find(({ at, task }) => at <= time && task === done)?.text;
+    const hint = clip.hints.findLast(({ at, task }) => at <= time && task === done)?.text;
     const outline = { clip, notes: notes.length, periods, hint };
     if (Object.entries(outline).every(([name, value]) => this.#outlined[name] === value)) return;
     this.#outlined = outline;
 
     this.#showNotes(notes);
     this.#showTasks(done, hint);
-    this.#link.search =
-      actions.length > 0 ? new URLSearchParams({ [this.#id]: JSON.stringify(actions) }) : "";
+    const lists = Object.entries({ [this.#id]: actions, [`${this.#id}.options`]: selection });
+    const query = lists.flatMap(([name, list]) => (list.length > 0 ? [[name, JSON.stringify(list)]] : []));
+    this.#link.search = actions.length > 0 ? new URLSearchParams(query) : "";
     this.#strip.setAttribute("viewBox", `0 0 ${clip.outcomes.length} 1`);
     const bars = clip.outcomes.slice(0, periods).map(({ succeeded, failed }, x) => {
       const share = failed / (succeeded + failed);
@@ -296,7 +308,7 @@ export class ClusterFigure {
       task.ariaCurrent = i === done ? "step" : null;
     }
     const isDemo = this.#demo.includes(this.#run.actions.at(-1));
-    let [heading, text] = hint ? ["Too late. ", hint] : ["", ""];
+    let [heading, text] = hint ? ["Not solved. ", hint] : ["", ""];
     if (isSolved) [heading, text] = [isDemo ? "Done. " : "Solved. ", this.#data.solved];
     if (this.#verdict.textContent === heading + text) return;
     this.#verdict.className = isSolved ? "feedback good" : "feedback bad";

@@ -1,6 +1,7 @@
 import { el, setChildren } from "../../dom.js";
 import { measureText, text } from "../../svg.js";
 import { clamp } from "../../util.js";
+import { zoomOf } from "../full-screen.js";
 import { findRoute, pathOf, pointOn } from "./routes.js";
 import { SECOND } from "./run.js";
 
@@ -121,7 +122,10 @@ export class Picture {
     }
     if (frame.tool) {
       this.#step = button("", () => this.#shown.tool.ready && act({ do: "migrate" }));
-      this.#ends.set("tool", el("div", { class: "migrator" }, el("p", {}, el("b", {}, "Tool")), this.#step));
+      this.#ends.set(
+        "tool",
+        el("div", { class: "migrator" }, el("p", {}, el("b", {}, "Tool"), " redis-cli"), this.#step),
+      );
     }
     const shards = data.shards.map((slots, shard) =>
       el(
@@ -217,7 +221,8 @@ export class Picture {
     const boxes = new Map(
       [...this.#ends].map(([name, element]) => {
         const { x, y, width, height } = element.getBoundingClientRect();
-        return [name, new DOMRect(Math.round(x - origin.x), Math.round(y - origin.y), width, height)];
+        const edges = [x - origin.x, y - origin.y, width, height];
+        return [name, new DOMRect(...edges.map((pixels) => Math.round(pixels / zoomOf(element))))];
       }),
     );
     const nodes = frame.nodes.map(({ name }) => boxes.get(name));

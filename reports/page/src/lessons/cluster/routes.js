@@ -3,6 +3,7 @@
 
 const CURVE_POINTS = 16;
 const DIP = 56; // How far the control point of a route between neighbors is from their row.
+const PORT_SHIFT = 0.15; // As a share of the distance between the nodes.
 
 const middle = (box) => (box.left + box.right) / 2;
 
@@ -18,11 +19,18 @@ function routeFromAbove(source, node, nodes) {
   return [start, [x, above.top - 8], [x, y], [edge, y]];
 }
 
-/** Returns the route between two nodes, through the space below the first row. */
+/**
+ * Returns the route between two nodes, through the space below the first row. Each end is shifted
+ * toward the other node, so that the routes from one node to several do not overlap.
+ */
 function routeBetween(a, b, firstRowTop) {
-  const port = (box) => [middle(box), box.top === firstRowTop ? box.bottom : box.top];
-  const [[x0, y0], [x1, y1]] = [port(a), port(b)];
-  if (a.top !== b.top) return [port(a), port(b)];
+  const port = (box, other) => [
+    middle(box) + PORT_SHIFT * (middle(other) - middle(box)),
+    box.top === firstRowTop ? box.bottom : box.top,
+  ];
+  const ends = [port(a, b), port(b, a)];
+  if (a.top !== b.top) return ends;
+  const [[x0, y0], [x1, y1]] = ends;
   const dip = a.top === firstRowTop ? DIP : -DIP;
   return Array.from({ length: CURVE_POINTS + 1 }, (_, i) => {
     const t = i / CURVE_POINTS;

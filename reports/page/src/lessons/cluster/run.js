@@ -13,31 +13,35 @@ const PREFETCH = SECOND; // The next clip is requested this long before the curr
 export class Run {
   actions = [];
   observer = "";
-  time = 0;
+  selection;
+  time;
   /** The latest figure.Clip. It may be out of date while isWaiting is true. */
   clip;
 
   #simulate;
   #onChange;
-  #loaded = { actions: this.actions, observer: "" }; // What the clip was simulated for.
+  #loaded; // What the clip was simulated for.
   #isLoading = false;
 
   /**
    * @param {object} clip the recorded first moment
-   * @param {Function} simulate takes a livecluster.Request, and resolves to {clip} or {error}
+   * @param {number[]} selection the option of each control that it was recorded with
+   * @param {Function} simulate takes a livecluster.Request and a selection, and resolves to {clip} or {error}
    * @param {(error?: string) => void} onChange is called when the engine has answered
    */
-  constructor(clip, simulate, onChange) {
+  constructor(clip, selection, simulate, onChange) {
     this.clip = clip;
+    this.time = clip.until;
+    this.selection = selection;
+    this.#loaded = { actions: this.actions, observer: "", selection };
     this.#simulate = simulate;
     this.#onChange = onChange;
   }
 
   /** Whether the clip does not show the current moment. The clock stands still until it does. */
   get isWaiting() {
-    const { actions, observer } = this.#loaded;
     const isCovered = this.clip.frames[0].at <= this.time && this.time <= this.clip.until;
-    return !isCovered || actions !== this.actions || observer !== this.observer;
+    return !isCovered || Object.entries(this.#loaded).some(([name, value]) => this[name] !== value);
   }
 
   get frame() {
@@ -56,7 +60,7 @@ export class Run {
     this.change({ actions: [...past, { at, ...action }], time: at });
   }
 
-  /** Sets any of actions, observer and time. */
+  /** Sets any of actions, observer, selection and time. */
   change(properties) {
     Object.assign(this, properties);
     if (this.isWaiting) this.#load();
@@ -80,14 +84,17 @@ export class Run {
   async #load() {
     if (this.#isLoading) return;
     this.#isLoading = true;
-    const { actions, observer } = this;
-    const { clip, error } = await this.#simulate({ actions, observer, from: Math.floor(this.time) });
+    const { actions, observer, selection } = this;
+    const { clip, error } = await this.#simulate(
+      { actions, observer, from: Math.floor(this.time) },
+      selection,
+    );
     this.#isLoading = false;
     if (error) {
       Object.assign(this, this.#loaded, { time: Math.min(this.time, this.clip.until) });
     } else {
       this.clip = clip;
-      this.#loaded = { actions, observer };
+      this.#loaded = { actions, observer, selection };
       if (actions === this.actions) this.time = Math.min(this.time, clip.end);
       if (this.isWaiting) this.#load();
     }
