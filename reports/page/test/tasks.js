@@ -23,7 +23,7 @@ export const ANSWERS = {
   "reads/cache": [["100 ms"], /old article/, ["10 ms"]],
   "slots/": [
     ["Add a primary", "Rebalance"],
-    /overload one thread/,
+    /overload a thread/,
     ["acme > ArrowLeft", "globex > ArrowRight"],
   ],
   "slots/too-hot": [
