@@ -86,7 +86,9 @@ func (r *Run) backlogGrowsSince(of *group, from sim.Time) bool {
 	g.recorders = slices.DeleteFunc(slices.Clone(g.recorders), isClosedLoop)
 	first, _ := span.Between(from, span.To)
 	started, inFlight := float64(g.started(from, span.To)), g.inFlight(span)
-	final := inFlight[len(inFlight)-1] - int64(g.stranded)
+	// The last sample alone may catch a burst at a height that fell between the samples of all earlier ones.
+	lastBucket := inFlight[span.IntervalAt(max(from, span.To.Add(-span.Bucket))):]
+	final := slices.Min(lastBucket) - int64(g.stranded)
 	growth := float64(final - inFlight[first])
 	faults, _ := r.faults()
 	endsDuringFailover := len(faults) > 0 && r.cl.Outage.Uncovered > 0

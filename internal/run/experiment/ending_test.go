@@ -107,15 +107,19 @@ func TestConsumersMustKeepUp(t *testing.T) {
 	}
 }
 
+// One node takes 300 ms for a burst. Ten nodes finish it between two samples, unless the run ends first.
 func TestRunThatEndsInABurstIsNotOverloaded(t *testing.T) {
-	for _, duration := range []string{"3050ms", "3100ms", "3500ms"} {
-		s := runFor(t, duration, `
-cluster.primaries = 1
+	for _, primaries := range []string{"1", "10"} {
+		for _, duration := range []string{"3010ms", "3050ms", "3100ms", "3500ms"} {
+			s := runFor(t, duration, `
+cluster.primaries = `+primaries+`
 node.costs = { profile = "round-100k", speed = 0.05 }
 workload.w = { kind = "burst", keys = "k:%d", count = 100, command = "get", size = 1500, every = "1s" }
 `).Strategies[0]
-		if s.Overloaded {
-			t.Errorf("%s: overloaded, although each burst is served within its interval", duration)
+			if s.Overloaded {
+				t.Errorf("%s primaries for %s: overloaded, although each burst is served within its interval",
+					primaries, duration)
+			}
 		}
 	}
 }
