@@ -15,10 +15,12 @@ import (
 )
 
 // canSimulateFailover reports whether the outcome of a failure of d is one that the simulator knows. A managed service
-// promotes the replica of a single shard by its own means, if there is one in another zone.
+// promotes the replica of a single shard by its own means, unless the shard lacks what any failover needs.
 func (d design) canSimulateFailover() bool {
-	isOff := d.isAsWritten && d.settings.Cluster.Kind == scenario.KindStandalone
-	return !d.isSingle || isOff || d.replicaCount() == 0 || d.zones() == 1
+	c := &d.settings.Cluster
+	canFailOver := c.Kind != scenario.KindStandalone && len(lab.Zones(c)) > 1 &&
+		c.Replicas.Max() >= fewestReplicas(d.settings)
+	return !d.isSingle || d.isAsWritten && !canFailOver
 }
 
 // failureQuery returns the query for the failures of d, with further settings.

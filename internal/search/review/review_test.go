@@ -378,6 +378,11 @@ var fileCases = []reviewCase{
 	// Memory is at 60%. It passes 80% in month 5, and 100% in month 8.
 	{name: "managed-single-shard", options: Options{Growth: 0.07},
 		plan: "1+1 of cache.r6g.large, 1+1 of cache.r6g.xlarge from 5", check: hasDeadlines(5, 8)},
+	// The provider has no replica to promote, or the new primary has none to write to.
+	{name: "managed-single-shard", plan: "1+1 of cache.r6g.large even-zones",
+		set: []string{`cluster.placement={ "primary 0" = "zone 1", "replica 0.0" = "zone 1" }`}},
+	{name: "managed-single-shard", plan: "1+2 of cache.r6g.large more-replicas",
+		set: []string{"node.min_replicas_to_write=1"}},
 	// The child takes a core, and a quota of one then stops the main thread.
 	{name: "pods-that-fork", plan: "3+1 of 2-core pods"},
 	// Memory is at 39%, and ln 2.06 / ln 1.05 = 14.8.
