@@ -253,11 +253,13 @@ const (
 	addThreads // They need the cores of the new machines.
 	removeShards
 	removeReplicas
+	shrinkMachines // By then, there are the fewest to replace.
 )
 
 // rank returns the phase of a step.
 func (p *planner) rank(s *step) int {
 	from, to := p.today.cluster(), p.target.cluster()
+	price := func(e *end) float64 { return e.Settings().Billing.Node.Amount }
 	switch {
 	case s.kind == result.ServerStep && s.set.Touches("node.io_threads"):
 		return addThreads
@@ -265,6 +267,8 @@ func (p *planner) rank(s *step) int {
 		return removeReplicas
 	case s.kind == result.ReshardingStep && to.Primaries < from.Primaries:
 		return removeShards
+	case s.kind == result.MachineStep && price(p.target) < price(p.today):
+		return shrinkMachines
 	}
 	return map[result.StepKind]int{
 		result.ClientStep: fixClients,

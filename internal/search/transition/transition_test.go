@@ -105,7 +105,7 @@ func run(t *testing.T, text string, set ...string) *result.Strategy {
 func near(got, want, tolerance float64) bool { return math.Abs(got-want) <= tolerance*want }
 
 func TestOrder(t *testing.T) {
-	long := []string{"smaller pods", "managed cluster mode", "fewer replicas"}
+	long := []string{"smaller pods", "managed cluster mode", "fewer replicas", "fewer and smaller nodes"}
 	for _, test := range []struct {
 		name, text    string
 		today, target string
@@ -122,6 +122,8 @@ func TestOrder(t *testing.T) {
 			"client, replicas, zones, engine, reads, resharding, machine", nil},
 		{"fewer replicas", shop, "cluster.replicas=2", "cluster.replicas=1 node.type=cache.r6g.2xlarge",
 			"machine, replicas", nil},
+		{"fewer and smaller nodes", shop, "cluster.primaries=6 cluster.replicas=2",
+			"cluster.primaries=5 cluster.replicas=1 node.type=cache.r6g.large", "resharding, replicas, machine", nil},
 		{"smaller pods", selfHosted, "node.memory_limit=20MB node.maxmemory=10MB node.cpu_limit=1",
 			"cluster.primaries=6 node.memory_limit=10MB node.maxmemory=5MB", "resharding, machine", nil},
 		// The application usually changes first, but its larger values need the new nodes.
