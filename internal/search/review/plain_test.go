@@ -3,6 +3,7 @@ package review
 import (
 	"fmt"
 	"math"
+	"os"
 	"slices"
 	"strings"
 	"testing"
@@ -84,7 +85,7 @@ func repeat(t *testing.T, r *result.Review) {
 // of its phases. So does today's cluster at its maximum load.
 func TestAnswersHoldInPlainRuns(t *testing.T) {
 	tier.Slow(t)
-	questions := append(generated(t, "208-210"), imported(t))
+	questions := append(generated(t, "209-211"), imported(t))
 	forQuestions(t, questions, func(t *testing.T, q *generatedQuestion, r *result.Review) {
 		if c := r.Today.MaxLoad; c != nil && !c.NoLoadPasses() {
 			if missed := missed(runLonger(t, q, nil, float64(c.Factor[0]))); missed != nil {
@@ -92,6 +93,9 @@ func TestAnswersHoldInPlainRuns(t *testing.T) {
 			}
 		}
 		if r.Verdict != result.Pass {
+			if os.Getenv("HOTSLOT_SEEDS") == "" { // Other seeds may ask the impossible.
+				t.Errorf("the verdict is %s, although servers can serve the demand", r.Verdict)
+			}
 			return
 		}
 		today := storedBytes(t, q, nil)
