@@ -219,8 +219,10 @@ func (b Bill) Total() float64 { return b.Nodes + b.Transfer }
 // A Fix is a setting without which the cluster does not recover from a failure in time.
 type Fix struct {
 	Change
-	Library string `json:"library,omitzero"` // of the clients, if it is their setting
-	Without *Check `json:"without"`          // the failure that shows this
+	Library    string   `json:"library,omitzero"` // of the clients, if it is their setting
+	Options    []string `json:"library_options,omitempty"`
+	Directives []string `json:"directives,omitempty"` // lines of the servers' configuration
+	Without    *Check   `json:"without"`              // the failure that shows this
 }
 
 // An Alternative is the best plan under another condition than those of the review. It has had no failure test.

@@ -1,7 +1,6 @@
 package reviewdoc
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -45,12 +44,10 @@ func (v *review) alternativesSection() []doc.Block {
 	return []doc.Block{{Heading: "Alternatives", Paragraph: doc.Line{Text: intro}, Table: t}}
 }
 
-// reasons says why each kind of alternative has lost although it passes.
+// reasons says why a kind of alternative has lost although it passes.
 var reasons = map[result.AlternativeKind]string{
-	result.OnlyShardsPlan:    "it is simpler, but clearly more expensive",
 	result.MoreReplicasPlan:  "a failover does not need the further replicas",
 	result.FewerReplicasPlan: "a shard would have no spare replica after a failure",
-	result.CheapestPlan:      "it saves too little to be worth the change",
 	result.DowntimePlan:      "it takes a new cluster, and downtime",
 	result.SingleShardPlan:   "a failure hits all keys, and we cannot simulate the failover of a single shard",
 }
@@ -68,7 +65,15 @@ func (v *review) whyNot(a *result.Alternative) string {
 		all = append(all, c.TradeOff, c.Caveat)
 	}
 	all = slices.DeleteFunc(all, func(reason string) bool { return reason == "" })
-	return cmp.Or(strings.Join(all, "; "), "the plan needs no such change")
+	switch {
+	case len(all) > 0:
+		return strings.Join(all, "; ")
+	case a.Kind == result.StrategyPlan:
+		return "the plan needs no such change"
+	case a.Cost.Total() > v.Plan.Cost.Total():
+		return "it costs more"
+	}
+	return "it saves too little to be worth the change"
 }
 
 // assumptionsSection returns the assumptions that are not on the first page, the prices, and how to repeat the runs.

@@ -124,7 +124,7 @@ func (v *review) answer() doc.Line {
 	}
 	p := v.Plan
 	action, notes := sentence(v.describePlan(p, nil)), []string{v.cost()}
-	if c := v.Closest; c != nil && c.Name != v.Today.AtPeak.Name {
+	if c := v.Closest; c != nil && c.Name != cmp.Or(v.Today.AtPeak, v.Today.Now).Name {
 		notes = append(notes, "Servers alone are not enough: with "+size(&c.Design)+", "+v.describeMiss(c)+".")
 	}
 	for _, c := range p.Changes() {
@@ -133,7 +133,7 @@ func (v *review) answer() doc.Line {
 	flaw := ""
 	for _, s := range p.Stages {
 		if f := s.Failure; f != nil && !f.SLO.IsMet() {
-			flaw = "No plan survives a failure: " + describeRun(f) + "."
+			flaw = "The plan does not survive a failure: " + describeRun(f) + "."
 		} else if !s.Cell.Checks.Passed() && flaw == "" {
 			flaw = "The plan is not confirmed: " + v.describeMiss(s.Cell) + "."
 		}

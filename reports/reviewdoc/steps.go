@@ -44,7 +44,7 @@ func (v *review) moves() (all []move) {
 func (v *review) stepsSection() []doc.Block {
 	moves := v.moves()
 	if moves == nil {
-		return nil
+		return v.codeOfFixes()
 	}
 	list := doc.Block{Heading: "Steps", Numbered: true}
 	var details []doc.Block
@@ -77,6 +77,16 @@ func (v *review) stepsSection() []doc.Block {
 		}
 	}
 	return slices.Concat([]doc.Block{list}, details, []doc.Block{paragraph("Not simulated", v.notSimulated())})
+}
+
+// codeOfFixes returns the code that the first steps would have, for a review without any.
+func (v *review) codeOfFixes() (all []doc.Block) {
+	for _, f := range v.Fixes {
+		all = append(all, reports.Snippets(v.Provider, result.Mitigation{
+			Name: "the fix", Library: f.Library, Options: f.Options, Directives: f.Directives,
+		})...)
+	}
+	return all
 }
 
 // costBetween says what the cluster costs between a step and the next, if that is more than before it.

@@ -203,8 +203,10 @@ func (c column) recovery() string {
 		return ""
 	case !f.Failure.Recovered:
 		return "not in time" + cross
-	case !f.SLO.IsMet():
+	case misses(f, metric.RecoveryTime):
 		return text.Seconds(f.Failure.Recovery) + cross
+	case !f.SLO.IsMet():
+		return text.Seconds(f.Failure.Recovery) + ", but misses the SLO" + cross
 	}
 	return text.Seconds(c.failure.Failure.Recovery)
 }

@@ -117,9 +117,8 @@ func (r *reviewer) testFailure(ctx context.Context, d design, demand result.Dema
 	}
 	switch {
 	case fixes != nil:
-		for _, fix := range fixes[0] {
-			r.fixes, r.unfixed = append(r.fixes, fix), append(r.unfixed, c)
-		}
+		err := r.addFixes(duty{d, demand}, fixes[0], c)
+		return err == nil, err
 	case isLight && d.isAsWritten && !r.mustRebuild:
 		r.mustRebuild = true
 	case !isLight && len(r.overwhelmed) < maxOverwhelmed:
@@ -129,6 +128,24 @@ func (r *reviewer) testFailure(ctx context.Context, d design, demand result.Dema
 		return false, nil
 	}
 	return true, nil
+}
+
+// addFixes gives all later designs the changes without which d has had the given failure.
+func (r *reviewer) addFixes(d duty, fixes []change, without *result.Check) error {
+	fixed, err := r.load(d.strategy, r.patch(d.design, d.Demand).Merge(patchOf(fixes)))
+	if err != nil {
+		return err
+	}
+	s := &fixed.Strategies[0].Settings
+	for _, c := range fixes {
+		fix := result.Fix{Change: c.Change, Directives: s.Directives(c.Set), Without: named(without, "without "+c.Name)}
+		fix.Options, _ = s.LibraryOptions(c.Set, nil)
+		if scenario.Takes(c.Set[0].Path) == result.TakesClient {
+			fix.Library = s.LibraryName()
+		}
+		r.fixes, r.out.Fixes = append(r.fixes, c), append(r.out.Fixes, fix)
+	}
+	return nil
 }
 
 // failAtLightLoad tests how each design of the plan fails over.

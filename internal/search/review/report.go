@@ -20,7 +20,6 @@ import (
 type findings struct {
 	limit, breakdown *int                   // months; see [result.TodaysCluster]
 	failures         map[duty]*result.Check // the worst of each duty that has been tested
-	unfixed          []*result.Check        // for each fix, the failure that needs it
 	closest          *cell                  // see [result.Review.Closest]
 	steps            []*result.Transition   // for each stage of the plan
 	alternatives     []alternative
@@ -113,13 +112,6 @@ func (r *reviewer) finishReport() error {
 	}
 	d.describeToday()
 	out.Closest = d.cell(r.closest, "closest")
-	for i, fix := range r.fixes {
-		described := result.Fix{Change: fix.Change, Without: named(r.unfixed[i], "without "+fix.Name)}
-		if scenario.Takes(fix.Set[0].Path) == result.TakesClient {
-			described.Library = r.settings.LibraryName()
-		}
-		out.Fixes = append(out.Fixes, described)
-	}
 	for _, a := range r.alternatives {
 		name := string(a.kind)
 		if a.kind == result.StrategyPlan {

@@ -139,7 +139,7 @@ func hasDeadlines(limit, breakdown int) func(*testing.T, *result.Review) {
 // hasFix checks that today's cluster fails its failure test, and that the plan passes it with one setting of the
 // library.
 func hasFix(t *testing.T, r *result.Review) {
-	if len(r.Fixes) != 1 || r.Fixes[0].Library == "" || r.Today.Failure.SLO.IsMet() {
+	if len(r.Fixes) != 1 || r.Fixes[0].Library == "" || r.Fixes[0].Options == nil || r.Today.Failure.SLO.IsMet() {
 		t.Fatalf("got the fixes %+v, want one for the library that today's cluster lacks", r.Fixes)
 	}
 	if step := r.Plan.Stages[0].Steps.Steps[0]; step.Kind != result.ClientStep || step.Options == nil ||
