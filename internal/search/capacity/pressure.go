@@ -7,7 +7,6 @@ import (
 	"hotslot/internal/run/lab"
 	"hotslot/internal/scenario"
 	"hotslot/result"
-	"hotslot/sim/slots"
 )
 
 // A Pressure holds the demand on each resource of the busiest node, as a multiple of what its limit allows.
@@ -82,55 +81,56 @@ func (s *Searcher) Spread(q Query) (Spread, error) {
 	if err != nil {
 		return nil, err
 	}
-	c := t.Settings().Cluster
-	keysFollowShards := slices.ContainsFunc(t.Settings().Workloads, func(w scenario.Workload) bool {
-		return w.Tags.PerPrimary > 0 || w.Spread
-	})
-	if !c.HasSlots() || keysFollowShards {
+	if DividesEvenly(t.Settings()) {
 		return Even, nil
 	}
-	loads, err := s.Lab.SlotLoads(t)
-	if err != nil {
+	var use SlotUse
+	if use.Loads, err = s.Lab.SlotLoads(t); err != nil {
 		return nil, err
 	}
-	var total int64
-	for _, load := range loads {
-		total += load
-	}
-	if total == 0 {
-		return Even, nil
-	}
-	hottest := float64(slices.Max(loads)) / float64(total)
-	if c.BalancesLoad() {
-		return func(n int) float64 { return max(hottest, Even(n)) }, nil
-	}
-	owners := func(n int) *slots.Table {
-		c.Primaries = n
-		return new(c.Topology()).Table()
-	}
+	c := t.Settings().Cluster
 	if c.BalancesMemory() {
-		sizes, err := s.Lab.SlotSizes(t)
-		if err != nil {
+		if use.Sizes, err = s.Lab.SlotSizes(t); err != nil {
 			return nil, err
 		}
-		owners = func(n int) *slots.Table { return slots.Balanced(sizes, n) }
 	}
 	known := map[int]float64{}
 	return func(n int) float64 {
 		if known[n] == 0 {
-			known[n] = LargestShare(loads, owners(n))
+			c.Primaries = n
+			known[n], _ = use.Shares(c)
 		}
 		return known[n]
 	}, nil
 }
 
-// LargestShare returns the largest share that any primary has of an amount that is given for each slot.
-func LargestShare(amounts []int64, owners *slots.Table) float64 {
-	var total int64
-	shards := make([]int64, slices.Max(owners[:])+1)
-	for slot, owner := range owners {
-		shards[owner] += amounts[slot]
-		total += amounts[slot]
+// DividesEvenly reports whether a search should assume that any number of shards share the load of s equally, because
+// it has no hash slots or chooses its keys by their shard.
+func DividesEvenly(s *scenario.Settings) bool {
+	followsShards := func(w scenario.Workload) bool { return w.Tags.PerPrimary > 0 || w.Spread }
+	return !s.Cluster.HasSlots() || slices.ContainsFunc(s.Workloads, followsShards)
+}
+
+// A SlotUse holds the CPU time and the memory of each hash slot, in any unit.
+type SlotUse struct{ Loads, Sizes []int64 }
+
+// Shares returns the largest shares of the load and of the data that any primary of c has. An amount that u lacks
+// counts as evenly divided. The one by which c balances its slots must be there.
+func (u SlotUse) Shares(c scenario.Cluster) (load, size float64) {
+	if c.BalancesLoad() {
+		c.PlaceByLoad(u.Loads)
+	} else if c.BalancesMemory() {
+		c.PlaceByLoad(u.Sizes)
 	}
-	return float64(slices.Max(shards)) / float64(max(1, total))
+	owners := new(c.Topology()).Table()
+	largest := func(amounts []int64) float64 {
+		var total int64
+		shards := make([]int64, c.Primaries)
+		for slot, amount := range amounts {
+			shards[owners[slot]] += amount
+			total += amount
+		}
+		return max(Even(c.Primaries), float64(slices.Max(shards))/float64(max(1, total)))
+	}
+	return largest(u.Loads), largest(u.Sizes)
 }

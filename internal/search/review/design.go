@@ -41,9 +41,9 @@ type approach struct {
 	settings *scenario.Settings
 	layout   []change // what any other design than the written one needs in order to be resized and to fail over
 
-	loads, sizes []int64 // the CPU time and the memory of each slot; nil if any number of shards divides them evenly
-	shares       map[placement]usage
-	nodes        map[machine]*node
+	slots  capacity.SlotUse // empty if any number of shards divides them evenly
+	shares map[placement]usage
+	nodes  map[machine]*node
 }
 
 // newApproach returns an approach, or [scenario.Errors] if its changes are invalid.

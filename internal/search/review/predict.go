@@ -17,20 +17,17 @@ import (
 
 // measureSlots finds the load and the size of each slot under a, unless it has done so before.
 func (r *reviewer) measureSlots(a *approach) error {
-	keysFollowShards := slices.ContainsFunc(a.settings.Workloads, func(w scenario.Workload) bool {
-		return w.Tags.PerPrimary > 0 || w.Spread
-	})
-	if a.loads != nil || !a.settings.Cluster.HasSlots() || keysFollowShards {
+	if a.slots.Loads != nil || capacity.DividesEvenly(a.settings) {
 		return nil
 	}
 	t, err := lab.NewTrial(r.scenario, scenario.Variant{Base: a.strategy, Patch: a.set})
 	if err != nil {
 		return err
 	}
-	if _, a.sizes, err = r.lab.SlotContents(t); err != nil {
+	if _, a.slots.Sizes, err = r.lab.SlotContents(t); err != nil {
 		return err
 	}
-	a.loads, err = r.lab.SlotLoads(t)
+	a.slots.Loads, err = r.lab.SlotLoads(t)
 	return err
 }
 
@@ -43,8 +40,8 @@ type placement struct {
 
 // share returns the share of each resource's total that the busiest shard of d needs.
 func (d design) share() usage {
-	even := 1 / float64(d.shards)
-	if d.loads == nil {
+	if d.slots.Loads == nil {
+		even := capacity.Even(d.shards)
 		return usage{even, even, even}
 	}
 	key := placement{d.shards, d.balance, d.isAsWritten}
@@ -58,14 +55,8 @@ func (d design) share() usage {
 		}
 		c.Primaries, c.Slots, c.Balance = d.shards, nil, cmp.Or(d.balance, c.Balance)
 	}
-	if c.BalancesLoad() {
-		c.PlaceByLoad(d.loads)
-	} else if c.BalancesMemory() {
-		c.PlaceByLoad(d.sizes)
-	}
-	owners := new(c.Topology()).Table()
-	load := max(even, capacity.LargestShare(d.loads, owners))
-	d.shares[key] = usage{cpu: load, memory: max(even, capacity.LargestShare(d.sizes, owners)), bandwidth: load}
+	load, size := d.slots.Shares(c)
+	d.shares[key] = usage{cpu: load, memory: size, bandwidth: load}
 	return d.shares[key]
 }
 
