@@ -126,9 +126,8 @@ func culprit(l result.CapacityLimit) string {
 	if d := l.Cause(); d == nil || d.Rule == rule.Load || d.Area != result.MainThread {
 		return ""
 	}
-	return "The load is limited by " + text.Uncapitalize(
-		reports.NameBottleneck(&result.StrategyCapacity{Limit: l}),
-	) + "."
+	name := reports.NameBottleneck(&result.StrategyCapacity{Limit: l})
+	return "The load is limited by " + text.Uncapitalize(name) + "."
 }
 
 // unevenData returns a sentence about the fullest shard of a cell, or "" if it has little more than the others.

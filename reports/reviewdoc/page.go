@@ -205,12 +205,7 @@ func (v *review) cost() string {
 	case planned > unchanged:
 		return msg + ", against " + v.money(unchanged) + " at today's size."
 	case planned < unchanged:
-		return fmt.Sprintf(
-			"%s, which saves %s (%s).",
-			msg,
-			v.money(unchanged-planned),
-			text.Percent(1-planned/unchanged),
-		)
+		return msg + ", which saves " + v.money(unchanged-planned) + " (" + text.Percent(1-planned/unchanged) + ")."
 	}
 	return msg + ", as they do today."
 }
@@ -288,10 +283,8 @@ func (v *review) doubtful() []result.Sensitivity {
 		return cmp.Compare(b.Cell.Checks.Deciding().SLO.Distance, a.Cell.Checks.Deciding().SLO.Distance)
 	})
 	with := func(basis result.Basis) []result.Sensitivity {
-		return slices.DeleteFunc(
-			slices.Clone(v.Assumptions),
-			func(a result.Sensitivity) bool { return a.Basis != basis },
-		)
+		hasOther := func(a result.Sensitivity) bool { return a.Basis != basis }
+		return slices.DeleteFunc(slices.Clone(v.Assumptions), hasOther)
 	}
 	return slices.Concat(with(result.Stated), missed[:min(most, len(missed))], with(result.Unknown))
 }
@@ -305,10 +298,7 @@ func (v *review) doubts() (all []string) {
 		case a.Cell != nil && a.Basis == result.Stated:
 			all = append(all, "With "+a.Worse+", "+v.consequence(a)+".")
 		case a.Cell != nil:
-			all = append(
-				all,
-				fmt.Sprintf("%s: we assumed %s. With %s, %s.", a.Name, a.Value, a.Worse, v.consequence(a)),
-			)
+			all = append(all, a.Name+": we assumed "+a.Value+". With "+a.Worse+", "+v.consequence(a)+".")
 		}
 	}
 	if r := v.Retirement; r != nil {

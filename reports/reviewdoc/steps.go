@@ -70,10 +70,8 @@ func (v *review) stepsSection() []doc.Block {
 			details = append(details, doc.Block{Table: m.rangesTable(step)})
 		}
 		if r := m.Resharding; r != nil && r.Sample != nil {
-			details = append(
-				details,
-				paragraph("During "+step, whileResharding(r, m.when == "now" && !v.Today.Now.Checks.Passed())...),
-			)
+			missesAnyway := m.when == "now" && !v.Today.Now.Checks.Passed()
+			details = append(details, paragraph("During "+step, whileResharding(r, missesAnyway)...))
 		}
 	}
 	return slices.Concat([]doc.Block{list}, details, []doc.Block{paragraph("Not simulated", v.notSimulated())})

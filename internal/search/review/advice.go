@@ -35,14 +35,7 @@ func (r *reviewer) ownStrategies(ctx context.Context) (all []*approach, err erro
 			continue
 		}
 		c := newChange(own.Name, cmp.Or(own.Description, "apply the strategy "+own.Name), nil)
-		c.TradeOff, c.Caveat = strings.Join(
-			d.Caveats.Of(result.SideEffect),
-			"; ",
-		), strings.Join(
-			d.Caveats.Catches(),
-			"; ",
-		)
-		a, err := r.newApproach(own.Name, c)
+		a, err := r.newApproach(own.Name, withCaveats(c, d.Caveats))
 		if err != nil {
 			continue
 		}
@@ -55,6 +48,13 @@ func (r *reviewer) ownStrategies(ctx context.Context) (all []*approach, err erro
 		}
 	}
 	return all, nil
+}
+
+// withCaveats returns c with its side effects and its catches.
+func withCaveats(c change, caveats result.Caveats) change {
+	c.TradeOff = strings.Join(caveats.Of(result.SideEffect), "; ")
+	c.Caveat = strings.Join(caveats.Catches(), "; ")
+	return c
 }
 
 // otherApproaches returns what to try if no servers are enough: the scenario's strategies, and then the best
@@ -105,9 +105,7 @@ func (r *reviewer) askAdvice(d design, demand result.Demand, run func(patch.Patc
 	changesOf := func(c *advice.Candidate) (all []change) {
 		s, err := load(c.Patch())
 		for _, p := range c.Proposals {
-			next := newChange(p.Name, p.Description, slices.Clone(p.Settings))
-			next.TradeOff = strings.Join(p.Caveats.Of(result.SideEffect), "; ")
-			next.Caveat = strings.Join(p.Caveats.Catches(), "; ")
+			next := withCaveats(newChange(p.Name, p.Description, slices.Clone(p.Settings)), p.Caveats)
 			if err == nil {
 				_, lacking := s.LibraryOptions(p.Settings, nil)
 				next.Set = slices.DeleteFunc(next.Set, func(c patch.Change) bool {

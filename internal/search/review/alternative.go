@@ -106,12 +106,9 @@ func (r *reviewer) findAlternatives(ctx context.Context) error {
 // cost returns the expected cost of p, without the prices of its steps and changes.
 func (r *reviewer) cost(p *plan) (sum float64) {
 	for _, s := range p.stages {
+		nodes, transfer := r.price(s.design), r.transferPerHour(s.design)
 		for _, phase := range r.phases[s.first : s.last+1] {
-			sum += float64(
-				r.price(s.design)*phase.Hours,
-			) + float64(
-				r.transferPerHour(s.design)*phase.Load*phase.BusyHours,
-			)
+			sum += float64(nodes*phase.Hours) + float64(transfer*phase.Load*phase.BusyHours)
 		}
 	}
 	return sum

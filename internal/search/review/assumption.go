@@ -55,11 +55,8 @@ func (r *reviewer) varyAssumptions(ctx context.Context) error {
 // vary sets the cells of an assumption about the given duty.
 func (r *reviewer) vary(ctx context.Context, a *assumption, s duty) (err error) {
 	if a.set != nil {
-		if s.approach, err = r.with(
-			s.approach,
-			change{Set: a.set},
-		); err != nil ||
-			r.node(s.approach, s.machine) == nil {
+		s.approach, err = r.with(s.approach, change{Set: a.set})
+		if err != nil || r.node(s.approach, s.machine) == nil {
 			return nil // The extreme does not suit the scenario, as writes do not suit some types of keys.
 		}
 	}
@@ -91,11 +88,8 @@ func (r *reviewer) higherDemand() assumption {
 		a.Worse = text.Share.Short(text.Round(faster*rate, 2)) + " growth instead of " + text.Share.Short(rate)
 		f.LoadGrowth, f.DataGrowth = text.Round(faster*f.LoadGrowth, 2), text.Round(faster*f.DataGrowth, 2)
 		if r.forecast.LoadGrowth != r.forecast.DataGrowth && min(f.LoadGrowth, f.DataGrowth) > 0 {
-			a.Worse = text.Share.Short(
-				f.LoadGrowth,
-			) + " growth in load and " + text.Share.Short(
-				f.DataGrowth,
-			) + " in data"
+			load, data := text.Share.Short(f.LoadGrowth), text.Share.Short(f.DataGrowth)
+			a.Worse = load + " growth in load and " + data + " in data"
 		}
 		a.demand = peakOf(r.phasesOf(f))
 		return a
@@ -114,10 +108,8 @@ func (r *reviewer) higherDemand() assumption {
 func (r *reviewer) omissions(s duty) (all []assumption) {
 	add := func(applies bool, name, value string) {
 		if applies {
-			all = append(
-				all,
-				assumption{Assumption: result.Assumption{Name: name, Value: value, Basis: result.Unknown}},
-			)
+			omitted := result.Assumption{Name: name, Value: value, Basis: result.Unknown}
+			all = append(all, assumption{Assumption: omitted})
 		}
 	}
 	add(!s.canSimulateFailover(), "Failures", s.settings.Provider()+" fails a single shard over by its own means, "+
@@ -176,14 +168,8 @@ func (a assumption) orWorse(worse string, set patch.Patch) assumption {
 // cpuSpeed returns the assumption about the speed of the nodes, unless the scenario gives it for their type.
 func (in inputs) cpuSpeed() assumption {
 	node := &in.Node
-	a := in.guess(
-		"CPU speed",
-		"",
-		"node.costs.speed",
-		"node.costs.command",
-		"node.costs.connection",
-		"node.costs.event_loop",
-	)
+	a := in.guess("CPU speed", "",
+		"node.costs.speed", "node.costs.command", "node.costs.connection", "node.costs.event_loop")
 	speed := catalog.DefaultSpeed()
 	if node.Hardware != nil && node.Speed.Basis != catalog.Specified {
 		speed, a.Name, a.Basis = node.Speed, "CPU speed", result.Published

@@ -129,14 +129,11 @@ func (r *reviewer) finishReport() error {
 	}
 	for _, a := range r.assumptions {
 		name := "worse " + a.Name
-		out.Assumptions = append(
-			out.Assumptions,
-			result.Sensitivity{
-				Assumption: a.Assumption,
-				Cell:       d.cell(a.cell, name),
-				Needed:     d.cell(a.needed, name+" resized"),
-			},
-		)
+		out.Assumptions = append(out.Assumptions, result.Sensitivity{
+			Assumption: a.Assumption,
+			Cell:       d.cell(a.cell, name),
+			Needed:     d.cell(a.needed, name+" resized"),
+		})
 	}
 	if runs := plainRuns(out); runs != nil {
 		out.Text, err = r.scenario.Export(runs...)
