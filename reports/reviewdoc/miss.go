@@ -47,7 +47,7 @@ func (v *review) describeMiss(c *result.Cell) string {
 		return describeRun(run)
 	}
 	if c.HitRate > 0 {
-		clauses = append(clauses, "evictions lower the hit ratio to "+text.Percent(c.HitRate))
+		clauses = append(clauses, "evictions lower the hit ratio to "+text.Share.Short(c.HitRate))
 	}
 	return text.List(clauses) + condition(run)
 }

@@ -315,8 +315,12 @@ func (v *review) consequence(a result.Sensitivity) string {
 	case a.Needed == nil:
 		return v.describeMiss(a.Cell)
 	}
-	return fmt.Sprintf("%s needs %s instead of %d", text.Uncapitalize(v.peakName()),
+	clause := fmt.Sprintf("%s needs %s instead of %d", text.Uncapitalize(v.peakName()),
 		text.Plural(a.Needed.Design.Shards, "shard"), a.Cell.Design.Shards)
+	if v.Headroom > 0 {
+		clause += " to keep its headroom"
+	}
+	return clause
 }
 
 // peakName returns the name of the time with the highest demand.

@@ -42,6 +42,17 @@ func TestDocument(t *testing.T) {
 			r.Plan.Stages[0].Cell.Name = "plan"
 			r.Plan.Stages[0].Failure = &result.Check{SLO: missed, Failure: &result.Failure{Recovered: true, Recovery: 4}}
 		},
+		"101%, hit ratio 99.52%": func(r *result.Review) {
+			r.Today.Now.Use, r.Today.Now.HitRate = map[result.NodeResource]float64{result.MemoryResource: 1.01}, 0.9952
+		},
+		"needs 5 shards instead of 3 to keep its headroom": func(r *result.Review) {
+			r.Headroom = 0.3
+			r.Assumptions = []result.Sensitivity{{
+				Assumption: result.Assumption{Basis: result.Stated},
+				Cell:       &result.Cell{Design: result.Design{Shards: 3}, Checks: result.Checks{{SLO: missed}}},
+				Needed:     &result.Cell{Design: result.Design{Shards: 5}},
+			}}
+		},
 		"$102 It costs more":      func(r *result.Review) { costing(r, result.OnlyShardsPlan, 102) },
 		"$99 It saves too little": func(r *result.Review) { costing(r, result.OnlyShardsPlan, 99) },
 	} {

@@ -115,7 +115,7 @@ func (v *review) useCell(c *result.Cell, r result.NodeResource) string {
 	case r == result.MemoryResource && c.RejectsWrites:
 		return "writes fail" + cross
 	case r == result.MemoryResource && c.HitRate > 0:
-		use += ", hit ratio " + text.Percent(c.HitRate)
+		use += ", hit ratio " + text.Share.Short(c.HitRate)
 	}
 	if slices.Contains(v.overused(c), r) {
 		use += cross
