@@ -110,6 +110,9 @@ func (r *reviewer) schedule(q question, f family, counts []int) *plan {
 		for _, d := range designs {
 			nodes, transfer, cost := r.price(d), r.transferPerHour(d), 0.0
 			if !q.ignoresChanges {
+				if phase.IsSale { // Nobody would replace every node twice for a few days on cheaper ones.
+					nodes = max(nodes, float64(d.machines())*r.node(d.approach, machine{}).price)
+				}
 				nodes *= 1 + float64(changePrice*float64(d.changeCount()))
 			}
 			for first := last; first >= 0 && q.phases[first].IsSale == phase.IsSale; first-- {

@@ -231,6 +231,9 @@ var smallCases = []reviewCase{
 		set:     []string{sale, "cluster.primaries=9"},
 		plan:    "9+1, 9+1 from 2",
 	},
+	// Five small shards would do, and cost a third less for that week.
+	{name: "sale keeps today's machines", options: Options{Load: 4}, text: fmt.Sprintf(twoTypes, 150),
+		set: append(onSmall("1MB", sale), "node.type=large"), plan: "5+1 of large, 3+1 of large from 2"},
 	{name: "too large", set: []string{"cluster.primaries=9", "cluster.replicas=2"}, plan: "3+1",
 		check: hasAlternative(result.MoreReplicasPlan, "3+2")},
 	{name: "growth keeps replicas", options: Options{Load: 4}, set: []string{"cluster.replicas=2"}, plan: "5+2",
