@@ -112,8 +112,8 @@ func (r *reviewer) omissions(s duty) (all []assumption) {
 			all = append(all, assumption{Assumption: omitted})
 		}
 	}
-	add(!s.canSimulateFailover(), "Failures", s.settings.Provider()+" fails a single shard over by its own means, "+
-		"which we cannot simulate")
+	add(!s.canSimulateFailover() || !r.today.canSimulateFailover(), "Failures",
+		s.settings.Provider()+" fails a single shard over by its own means, which we cannot simulate")
 	add(lab.EventsOff(r.settings) != nil, "The scenario's events", "turned off")
 	for _, w := range s.settings.Workloads {
 		add(w.IsClosedLoop(), "Load of "+w.Name, "a multiple of it has that many more workers, which may do less each")

@@ -147,8 +147,11 @@ func (c *cell) suspect() int {
 func (r *reviewer) mayServe(d design, demand result.Demand) bool {
 	// After a miss that no limit on a resource explains, the next design must have this much more of the suspected one.
 	const relief = 1.2
-	if slices.ContainsFunc(r.overwhelmed, func(o duty) bool { return o.design == d && covers(demand, o.Demand) }) {
-		return false
+	for _, o := range r.overwhelmed {
+		o.fixes = d.fixes // Any that came later were for another failure.
+		if o.design == d && covers(demand, o.Demand) {
+			return false
+		}
 	}
 	hasPassed := false
 	for _, c := range r.cells {

@@ -552,6 +552,25 @@ func TestOtherNodeTypeHasItsOwnLimits(t *testing.T) {
 	want(t, "the bandwidth", n.size[bandwidth], float64(listed.Bandwidth))
 }
 
+// The first stages of a plan may get no failure at their peak, so what today's has shown must not be forgotten.
+func TestLaterFixDoesNotExcuseAFailure(t *testing.T) {
+	r, err := newReviewer(parse(t, small), Options{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	r.overwhelmed, r.fixes = []duty{{r.today, now}}, []change{{}}
+	want(t, "today's servers may serve", r.mayServe(r.design(r.today.family, 3), now), false)
+}
+
+func TestUntestedFailoverOfTodayIsListed(t *testing.T) {
+	r, err := newReviewer(parse(t, readQuestion(t, "managed-single-shard")), Options{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	sharded := r.design(r.asCluster(r.today.approach).own(), 3)
+	want(t, "the omissions of a plan that ends with three shards", len(r.omissions(duty{sharded, now})), 1)
+}
+
 func TestMeanLoad(t *testing.T) {
 	const steps = `workload.app.steps=[{ at = "1100ms", rate = "1800/s" }]`
 	for setting, mean := range map[string]float64{
