@@ -268,6 +268,11 @@ func (b *binder) ioSpeedup(t *catalog.NodeType, tree *value, s *Settings) catalo
 	// A workload that gains much from enhanced I/O on one type also does on the other.
 	ratios := []float64{to.Low / base.Low, to.Typical / base.Typical, to.High / base.High}
 	ratio.Low, ratio.Typical, ratio.High = slices.Min(ratios), ratios[1], slices.Max(ratios)
+	// A speed alone does not show how little of the CPU time is left for sockets. Multiplying their usual share by
+	// the whole speedup would take far more from the node than enhanced I/O can have given it.
+	if profile := (cost.Spec{Profile: cost.Network}); !tree.has("node.costs.connection") {
+		ratio.Low = max(ratio.Low, min(ratio.Typical, 1, to.Gets(profile).High/base.Gets(profile).High))
+	}
 	return ratio
 }
 

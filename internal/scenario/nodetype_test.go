@@ -98,6 +98,17 @@ func TestNodeTypeSpeed(t *testing.T) {
 	}
 }
 
+// At best, enhanced I/O raises a node from 181k to 1.07M GETs per second, so one without it keeps a sixth of its speed.
+func TestLossOfEnhancedIO(t *testing.T) {
+	node := &lastSettings(t, `cluster.version = "redis-7.1"
+node = { type = "cache.r7g.2xlarge", costs.speed = 1 }
+strategy.down.node.type = "cache.r7g.large"`).Node
+	with := catalog.ExactSpeed(1).Gets(node.Costs).Typical
+	if kept := node.IOSpeedup.Gets(node.Costs).Low / with; kept < 0.16 || kept > 0.2 {
+		t.Errorf("at the low end, it keeps %.2f of the measured speed, want about a sixth", kept)
+	}
+}
+
 func TestEnhancedIO(t *testing.T) {
 	const xlarge, measured = "node.type = 'cache.r7g.xlarge'\n", "node.costs.speed = 1\n"
 	gets := func(text string) float64 {
