@@ -73,6 +73,12 @@ func (r *reviewer) findLifetime(ctx context.Context) (err error) {
 	r.out.Today.MaxLoad, err = r.searcher.MaxThroughput(ctx, q)
 	if errors.Is(err, capacity.ErrUnlimited) {
 		return nil
+	} else if err != nil {
+		return err
+	}
+	// CPU is not proportional to the load, so a straight line in the chart would cross the limit elsewhere.
+	if most := float64(r.out.Today.MaxLoad.Factor[0]); most > 1 && most < peak.Load {
+		_, err = r.measure(ctx, r.today, result.Demand{Load: most, Data: 1}, capacity.Normal)
 	}
 	return err
 }

@@ -1,6 +1,7 @@
 package review
 
 import (
+	"cmp"
 	"slices"
 
 	"hotslot/result"
@@ -23,6 +24,13 @@ func (r *reviewer) trend(s stage) (all []result.TrendPoint) {
 		all = []result.TrendPoint{{Demand: now}, {Demand: result.Demand{Load: 2, Data: 2}}}
 	default:
 		all = []result.TrendPoint{{Demand: now}, {Demand: peak}}
+		for _, c := range r.cells {
+			if c.design == s.design && c.isPlain() && c.Load > 1 && c.Load < peak.Load {
+				data := 1 + (peak.Data-1)*(c.Load-1)/(peak.Load-1)
+				all = append(all, result.TrendPoint{Demand: result.Demand{Load: c.Load, Data: data}})
+			}
+		}
+		slices.SortStableFunc(all[1:], func(a, b result.TrendPoint) int { return cmp.Compare(a.Load, b.Load) })
 	}
 	for i := range all {
 		p := &all[i]
