@@ -16,7 +16,7 @@ const (
 	// few percent per month is resharded about once a quarter.
 	stepPrice = 0.25
 	// changePrice is that of another node type, and likewise of other threads or slots, as a share of the cost of the
-	// nodes.
+	// nodes. For a sale, it is a share of a month of today's nodes.
 	changePrice = 0.15
 )
 
@@ -110,10 +110,7 @@ func (r *reviewer) schedule(q question, f family, counts []int) *plan {
 		for _, d := range designs {
 			nodes, transfer, cost := r.price(d), r.transferPerHour(d), 0.0
 			if !q.ignoresChanges {
-				if phase.IsSale { // Nobody would replace every node twice for a few days on cheaper ones.
-					nodes = max(nodes, float64(d.machines())*r.node(d.approach, machine{}).price)
-				}
-				nodes *= 1 + float64(changePrice*float64(d.changeCount()))
+				nodes = r.priceWithChanges(d, phase)
 			}
 			for first := last; first >= 0 && q.phases[first].IsSale == phase.IsSale; first-- {
 				p := &q.phases[first]
@@ -147,6 +144,17 @@ func (r *reviewer) closestTo(d design) (design, bool) {
 		return d, false
 	}
 	return r.design(d.family, counts[i]), true
+}
+
+// priceWithChanges returns what the machines of d count as in each hour of a phase; see [changePrice].
+func (r *reviewer) priceWithChanges(d design, phase result.Phase) float64 {
+	nodes, share := r.price(d), float64(changePrice*float64(d.changeCount()))
+	if !phase.IsSale {
+		return float64(nodes * (1 + share))
+	}
+	// A change is no less work for lasting only days, and nobody would make one just to have cheaper machines.
+	onOwnMachines := float64(d.machines()) * r.node(d.approach, machine{}).price
+	return max(nodes, onOwnMachines) + share*r.price(r.today)*scenario.HoursPerMonth/phase.Hours
 }
 
 // changeCount returns the number of changes in f that have [changePrice].

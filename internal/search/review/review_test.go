@@ -206,6 +206,8 @@ var smallCases = []reviewCase{
 		if use := r.Today.AtPeak.Use[result.CPUResource]; use < 0.77 || use > 0.87 {
 			t.Errorf("today's cluster has %.2f of CPU at the peak, want about 0.8", use)
 		}
+		isAtMaxLoad := func(p result.TrendPoint) bool { return p.Load == float64(r.Today.MaxLoad.Factor[0]) }
+		want(t, "the chart has the maximum load", slices.ContainsFunc(r.Today.Trend, isAtMaxLoad), true)
 		repeat(t, r)
 	}},
 	{name: "no limit on CPU", options: Options{Load: 4, MaxCPU: 1}, plan: "3+1"},
@@ -234,6 +236,9 @@ var smallCases = []reviewCase{
 	// Five small shards would do, and cost a third less for that week.
 	{name: "sale keeps today's machines", options: Options{Load: 4}, text: fmt.Sprintf(twoTypes, 150),
 		set: append(onSmall("1MB", sale), "node.type=large"), plan: "5+1 of large, 3+1 of large from 2"},
+	// The tenant's shard has 730 ops/s among five with equal ranges, and 660 among six. Balancing would save $46.
+	{name: "sale keeps equal ranges", options: Options{Load: 4}, text: strings.Replace(tenant, "25%", "13%", 1),
+		set: []string{sale}, plan: "6+1, 3+1 from 2"},
 	{name: "too large", set: []string{"cluster.primaries=9", "cluster.replicas=2"}, plan: "3+1",
 		check: hasAlternative(result.MoreReplicasPlan, "3+2")},
 	{name: "growth keeps replicas", options: Options{Load: 4}, set: []string{"cluster.replicas=2"}, plan: "5+2",
