@@ -85,7 +85,7 @@ func repeat(t *testing.T, r *result.Review) {
 // of its phases. So does today's cluster at its maximum load.
 func TestAnswersHoldInPlainRuns(t *testing.T) {
 	tier.Slow(t)
-	questions := append(generated(t, "209-211"), imported(t))
+	questions := append(generated(t, "208-211"), imported(t))
 	forQuestions(t, questions, func(t *testing.T, q *generatedQuestion, r *result.Review) {
 		if c := r.Today.MaxLoad; c != nil && !c.NoLoadPasses() {
 			if missed := missed(runLonger(t, q, nil, float64(c.Factor[0]))); missed != nil {
