@@ -38,9 +38,10 @@ func TestDocument(t *testing.T) {
 			r.Fixes = []result.Fix{{Library: "lettuce", Options: []string{"enable()"}, Without: new(result.Check)}}
 		},
 		"4 s, but misses the SLO ✗": func(r *result.Review) {
-			r.Plan.Stages[0].Cell = new(*r.Today.Now)
-			r.Plan.Stages[0].Cell.Name = "plan"
-			r.Plan.Stages[0].Failure = &result.Check{SLO: missed, Failure: &result.Failure{Recovered: true, Recovery: 4}}
+			s := &r.Plan.Stages[0]
+			s.Cell = new(*r.Today.Now)
+			s.Cell.Name = "plan"
+			s.Failure = &result.Check{SLO: missed, Failure: &result.Failure{Recovered: true, Recovery: 4}}
 		},
 		"101%, hit ratio 99.52%": func(r *result.Review) {
 			r.Today.Now.Use, r.Today.Now.HitRate = map[result.NodeResource]float64{result.MemoryResource: 1.01}, 0.9952
