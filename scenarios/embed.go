@@ -27,6 +27,7 @@ func Directories() []Directory {
 	return []Directory{
 		{".", "Examples: a problem, a fix that fails and a fix that works", true},
 		{"templates", "Starting points for simulate init", true},
+		{"guides", "Comparisons that the guides start from", false},
 		{"lessons", "Scenarios of the interactive lessons", false},
 	}
 }

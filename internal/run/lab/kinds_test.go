@@ -13,7 +13,7 @@ import (
 // Whatever a scenario states, each kind of run must be a valid variant of it.
 func TestEveryKindOfRunIsValid(t *testing.T) {
 	const sampleEvery = 8 // The quick tier has about one file in this many.
-	for _, dir := range []string{"../../../scenarios", "../../../testdata/scenarios"} {
+	for _, dir := range []string{"../../../scenarios", "../../../scenarios/guides", "../../../testdata/scenarios"} {
 		tier.Files(t, dir, "*.toml", func(t *testing.T, file string) {
 			if crc32.ChecksumIEEE([]byte(filepath.Base(file)))%sampleEvery != 0 {
 				tier.Slow(t)

@@ -195,8 +195,10 @@ func (c adviceCase) readShipped(o scenario.Options) (*scenario.Scenario, error) 
 		o.SLO = []string{"errors.rate < 0.1%"}
 	}
 	path := "../../../testdata/scenarios/" + c.file + ".toml"
-	if found, _ := filepath.Glob("../../../testdata/scenarios/[ci]*/" + c.file + ".toml"); found != nil {
-		path = found[0] // claims and incidents
+	for _, dir := range []string{"testdata/scenarios/claims", "testdata/scenarios/incidents", "scenarios/guides"} {
+		if found, _ := filepath.Glob("../../../" + dir + "/" + c.file + ".toml"); found != nil {
+			path = found[0]
+		}
 	}
 	return scenario.Read(path, o)
 }
