@@ -2,7 +2,7 @@ package cli
 
 import (
 	"errors"
-	"io/fs"
+	"maps"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -22,11 +22,11 @@ import (
 // guides returns the contents of README.md, CONTRIBUTING.md and docs, keyed by path.
 func guides(t *testing.T) map[string]string {
 	t.Helper()
-	paths, _ := filepath.Glob("../../docs/*/*.md")
+	paths, _ := doublestar.FilepathGlob("../../docs/**/*.md") // The pattern is valid.
 	texts := map[string]string{}
-	for _, path := range append(paths, "../../README.md", "../../CONTRIBUTING.md", "../../docs/README.md") {
+	for _, path := range append(paths, "../../README.md", "../../CONTRIBUTING.md") {
 		if filepath.Base(path) == "cli.md" {
-			continue // skip generated pages
+			continue // It quotes the help, which TestCommandReference checks.
 		}
 		text, err := os.ReadFile(path)
 		if err != nil {
@@ -59,51 +59,78 @@ func TestCommandsInGuides(t *testing.T) {
 	}
 }
 
-// TestQuotedOutput follows the README and the tutorials as a reader would. It adds each TOML snippet to the file
-// that was last named in bold, and runs each command that is followed by its output. Run it in the slow tier with
-// -rewrite to update that output and the README's charts. The output of --details is an excerpt, and has to be updated
-// by hand.
+// pageStep matches a file name in bold, a TOML snippet, or a block of output with the command before it.
+var pageStep = regexp.MustCompile(`(?m)\*\*(\S+\.toml)\*\*|` + "(?s:```toml\n(.*?)^```)|" +
+	"(?:    (?:go run ./cmd/)?simulate (.*)\n\n)?(?s:```text\n(.*?)^```)")
+
+// TestQuotedOutput follows each page as a reader would. It adds each TOML snippet to the file that was last named in
+// bold, and runs each command that is followed by its output. Run it in the slow tier with -rewrite to update that
+// output and the README's charts. Output with a line "..." is an excerpt, and has to be updated by hand.
 func TestQuotedOutput(t *testing.T) {
-	const quick = "first-failover.md" // The other pages simulate millions of operations.
+	quick := []string{"first-failover.md", "hot-slot.md"} // The other pages simulate millions of operations.
 	root, err := filepath.Abs("../..")
 	if err != nil {
 		t.Fatal(err)
 	}
-	pages, _ := fs.Glob(os.DirFS(root), "docs/tutorials/*.md")
-	for _, page := range append(pages, "README.md", "docs/reference/report.md") {
-		path := filepath.Join(root, page)
-		t.Run(filepath.Base(path), func(t *testing.T) {
-			if filepath.Base(path) != quick {
+	m, cache := newMain(), t.TempDir() // Many strategies are run several times.
+	m.Env = func(name string) string { return map[string]string{cacheEnv: cache}[name] }
+	pages := guides(t)
+	for _, path := range slices.Sorted(maps.Keys(pages)) {
+		if !strings.Contains(pages[path], "```text\n") {
+			continue
+		}
+		name := strings.TrimPrefix(path, "../../")
+		t.Run(filepath.Base(name), func(t *testing.T) {
+			if !slices.Contains(quick, filepath.Base(name)) {
 				tier.Slow(t)
 			}
 			t.Chdir(t.TempDir())
-			if err := os.CopyFS("scenarios", os.DirFS(filepath.Join(root, "scenarios"))); err != nil {
-				t.Fatal(err)
+			for dir, source := range map[string]string{
+				"scenarios": "scenarios",
+				"dumps":     "internal/live/importer/testdata/real/leaderboard",
+			} {
+				if err := os.CopyFS(dir, os.DirFS(filepath.Join(root, source))); err != nil {
+					t.Fatal(err)
+				}
 			}
-			golden.File(t, path, followPage(t, fileContent(t, path)))
-			if page == "README.md" {
+			golden.File(t, filepath.Join(root, name), followPage(t, m, pages[path]))
+			if name == "README.md" {
 				checkChartsInReadme(t, root)
 			}
 		})
 	}
 }
 
-// followPage takes the steps of a page in the working directory, and returns the page with the actual outputs.
-func followPage(t *testing.T, page string) string {
-	step := regexp.MustCompile(`\*\*(\S+\.toml)\*\*|` + "```toml\n([^`]*)```|" +
-		"(?:    (?:go run ./cmd/)?simulate (.*)\n\n)?```text\n([^`]*)```")
-	m, cache := newMain(), t.TempDir() // A tutorial runs most of its strategies several times.
-	m.Env = func(name string) string { return map[string]string{cacheEnv: cache}[name] }
-	outputOf := func(command string) string {
-		got := m.call(t.Context(), shellWords(command)...)
-		if got.out == "" {
-			t.Fatalf("simulate %s: %s", command, got.err)
+// TestQuotedOutput sees only blocks marked as text, so output must not be written in any other way.
+func TestOutputIsMarkedAsText(t *testing.T) {
+	block := regexp.MustCompile("(?ms)^````.*?^````$|^```.*?^```$")
+	reportLine := regexp.MustCompile(`(?m)^ *([A-Z]{3,}  +\S|[✓✗]  ).*`)
+	for path, page := range guides(t) {
+		if strings.Contains(path, "/docs/examples/") {
+			continue // The whole page is output, which package review checks.
 		}
-		return got.out
+		rest := block.ReplaceAllStringFunc(page, func(match string) string {
+			switch fence, _, _ := strings.Cut(match, "\n"); fence {
+			case "```text":
+				return ""
+			case "```", "```console":
+				t.Errorf("%s: mark this block as text if it is output, or else say what it is:\n%s", path, match)
+			}
+			return match
+		})
+		if line := reportLine.FindString(rest); line != "" {
+			t.Errorf("%s: this output is not in a block marked as text: %s", path, line)
+		}
 	}
+}
+
+// followPage takes the steps of a page in the working directory, and returns the page with the actual outputs.
+// If the page compares a branch with main, its first snippet is what main has.
+func followPage(t *testing.T, m *Main, page string) string {
+	needsBase := strings.Contains(page, "--base main")
 	file, contents := "unnamed.toml", ""
-	return step.ReplaceAllStringFunc(page, func(match string) string {
-		parts := step.FindStringSubmatch(match)
+	return pageStep.ReplaceAllStringFunc(page, func(match string) string {
+		parts := pageStep.FindStringSubmatch(match)
 		name, snippet, command, quoted := parts[1], parts[2], parts[3], parts[4]
 		switch {
 		case name != "":
@@ -111,15 +138,43 @@ func followPage(t *testing.T, page string) string {
 		case snippet != "":
 			contents += snippet
 			write(t, ".", file, contents)
+			if needsBase && file != "unnamed.toml" {
+				git(t, "init", "-b", "main")
+				git(t, "add", file)
+				git(t, "commit", "-m", "base")
+				needsBase = false
+			}
 		case command == "":
 			t.Errorf("no command precedes the output:\n%s", quoted)
-		case strings.Contains(command, "--details"):
-			contains(t, command, outputOf(command), strings.Split(quoted, "\n")...)
 		default:
-			return strings.TrimSuffix(match, quoted+"```") + outputOf(command) + "```"
+			got := m.call(t.Context(), shellWords(command)...)
+			if got.out == "" {
+				t.Fatalf("simulate %s: %s", command, got.err)
+			}
+			if isExcerptOf(quoted, got.out) {
+				return match
+			}
+			if slices.Contains(strings.Split(quoted, "\n"), "...") {
+				t.Errorf("simulate %s: this excerpt is out of date:\n%s\nThe output is:\n%s", command, quoted, got.out)
+				return match
+			}
+			return strings.TrimSuffix(match, quoted+"```") + got.out + "```"
 		}
 		return match
 	})
+}
+
+// isExcerptOf reports whether quoted equals output, if each line "..." stands for one or more lines.
+func isExcerptOf(quoted, output string) bool {
+	var pattern strings.Builder
+	for line := range strings.Lines(quoted) {
+		if line == "...\n" {
+			pattern.WriteString(`(.*\n)+`)
+		} else {
+			pattern.WriteString(regexp.QuoteMeta(line))
+		}
+	}
+	return regexp.MustCompile("^" + pattern.String() + "$").MatchString(output)
 }
 
 // checkChartsInReadme checks that the README in root shows the charts of the result that its first command has saved.
@@ -195,6 +250,18 @@ func parseCommandLine(args []string) error {
 		return unknownCommand(cmd, args[0])
 	}
 	return errors.Join(cmd.ValidateArgs(args), cmd.ValidateRequiredFlags())
+}
+
+// The site's navigation is generated from the sections of the index.
+func TestIndexLinksEveryPageOnce(t *testing.T) {
+	pages := guides(t)
+	_, sections, _ := strings.Cut(pages["../../docs/README.md"], "\n## ")
+	for _, path := range append(slices.Collect(maps.Keys(pages)), "../../docs/reference/cli.md") {
+		name, inDocs := strings.CutPrefix(path, "../../docs/")
+		if n := strings.Count(sections, "]("+name); inDocs && name != "README.md" && n != 1 {
+			t.Errorf("docs/README.md links to %s %d times, want once", name, n)
+		}
+	}
 }
 
 // The README and the help give the same advice on which command to use.
