@@ -133,7 +133,7 @@ func scenarioText(s schedule, version string) string {
 		case "move":
 			line("slots = %q\nnode = %s\ntool = %q", a[1], s.selectors(a[3]), cmp.Or(a[4:].String(), "redis-cli"))
 		default:
-			line("nodes = [%s]", s.selectors(a[1]))
+			line("node = [%s]", s.selectors(a[1]))
 		}
 		switch verb := a.verb(); {
 		case verb == "partition":

@@ -132,7 +132,7 @@ func (b *binder) checkSelectors(t *value, s *Settings, e *fault.Event) {
 			}
 		}
 	}
-	check(e.Nodes, "nodes", "node")
+	check(e.Nodes, "node")
 	check(e.Others, "replicas", "to", "from")
 	for _, w := range e.Weights {
 		check([]fault.Selector{w.Nodes}, "weights")

@@ -30,10 +30,9 @@ type eventTable struct {
 	Repeat int              `toml:"repeat" range:"1 to 10000" about:"total number of times that an action with every runs; by default it repeats until the run ends"`
 	Do     string           `toml:"do" common:"true" about:"action to perform; see simulate list actions"`
 
-	Node  []fault.Selector `toml:"node" common:"true" about:"target of the action: \"primary 0\", \"replica 0.1\", \"primary of key foo\", \"busiest primary\", \"zone 1\", \"all\", or a list"`
-	Nodes []fault.Selector `toml:"nodes" about:"same as node; reads better with a list"`
-	From  []fault.Selector `toml:"from" about:"other side of a network fault (default: all other nodes, but not clients), or reshard sources (default: all primaries)"`
-	To    []fault.Selector `toml:"to" about:"add-node, replicate: the primary to replicate; forget: the node to forget; drain: the target (default: all other primaries)"`
+	Node []fault.Selector `toml:"node" common:"true" also:"nodes" about:"target of the action: \"primary 0\", \"replica 0.1\", \"primary of key foo\", \"busiest primary\", \"zone 1\", \"all\", or a list"`
+	From []fault.Selector `toml:"from" about:"other side of a network fault (default: all other nodes, but not clients), or reshard sources (default: all primaries)"`
+	To   []fault.Selector `toml:"to" about:"add-node, replicate: the primary to replicate; forget: the node to forget; drain: the target (default: all other primaries)"`
 
 	For       sim.Distribution `toml:"for" common:"true" also:"duration, length" range:"above 0" about:"how long the action lasts (default: the rest of the run); for kill and crash-host, the time until restart; can be a distribution"`
 	BlockTime sim.Distribution `toml:"block_time" about:"how long the node is blocked; for slow-disk, the time added to each fsync; can be a distribution"`
@@ -92,7 +91,7 @@ func (b *binder) event(name string, v *value) fault.Event {
 	b.table(v, &t, "")
 	a := fault.Do(t.Do).Action()
 	rolling := a.Do == fault.DoRollingRestart
-	if rolling && t.Node == nil && t.Nodes == nil {
+	if rolling && t.Node == nil {
 		t.Node = []fault.Selector{{Kind: fault.AtAll}}
 	}
 	switch {
@@ -107,13 +106,13 @@ func (b *binder) event(name string, v *value) fault.Event {
 		}
 		needed, _, _ := strings.Cut(a.Example, " ")
 		b.failIf(needed != "" && !v.has(needed), v, "%s is missing. For example: %s", needed, a.Example)
-		b.failIf(acceptsSetting(a, "node") && t.Node == nil && t.Nodes == nil && len(b.errs) == before, v,
+		b.failIf(acceptsSetting(a, "node") && t.Node == nil && len(b.errs) == before, v,
 			`node is missing. For example: node = "primary 0"`)
 	}
 	e := t.Event
 	e.Name, e.Do = name, a.Do
 	e.When = b.when(v, &t)
-	e.Nodes, e.Others = append(t.Node, t.Nodes...), slices.Concat(t.From, t.To, t.Replicas)
+	e.Nodes, e.Others = t.Node, slices.Concat(t.From, t.To, t.Replicas)
 	e.For, e.Duration = t.For.Mean(), t.BlockTime.Mean()+t.Latency.Mean()
 	e.Random = t.random()
 	e.OneWay = t.Direction == "one-way"

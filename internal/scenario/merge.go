@@ -74,7 +74,6 @@ var exclusiveSettings = [][][]string{
 	{{"at"}, {"after", "of", "delay"}, {"when", "delay"}},
 	{{"slots"}, {"key"}},
 	{{"popularity"}, {"tag_weights"}},
-	{{"node"}, {"nodes"}},
 	{{"zone_latency"}, {"latency"}},
 }
 

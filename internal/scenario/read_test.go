@@ -276,6 +276,8 @@ func TestBadOptions(t *testing.T) {
 			Options{Set: []string{"event.x={at=5, do='kill', node='primary 0'}"}},
 			`--set: event.x.at: 5 has no unit. Write "5s"`,
 		},
+		{Options{Set: []string{"event.x={at='5s', do='kill', nodes='primary 0'}"}},
+			"--set: event.x.nodes: unknown setting. Did you mean event.x.node?"},
 		{Options{Seeds: &zero}, "--seeds: seeds: 0 is out of range (1 to 10000)"},
 		{Options{Duration: &negative}, `--duration: duration: "-1s" is not a duration. For example: "10s" or "1.5ms"`},
 		{Options{Strategies: []string{"baselin"}}, `--strategy: unknown strategy "baselin". Did you mean "baseline"?`},

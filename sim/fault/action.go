@@ -118,7 +118,7 @@ const (
 
 // Groups of settings shared by several actions.
 const (
-	targetKeys    = "node nodes "
+	targetKeys    = "node "
 	linkKeys      = targetKeys + "from for direction bus_only "
 	migrationKeys = " tool batch_size timeout reply_timeout replace parallel pause"
 )

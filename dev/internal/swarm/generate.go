@@ -391,7 +391,7 @@ func massFailure(d *rng) draft {
 		{"cluster", "replicas", pick(d, "1", "2")}, {"cluster", "zones", "3"}, {"cluster", "node_timeout", `"1s"`},
 		{"network", "latency", fmt.Sprintf(`{ within = "1ms", between = "%dms" }`, 20+d.below(130))},
 		{"event.mass", "at", `"100ms"`}, {"event.mass", "do", `"kill"`},
-		{"event.mass", "nodes", fmt.Sprintf(`"primaries 0 to %d"`, primaries/2-1)}}
+		{"event.mass", "node", fmt.Sprintf(`"primaries 0 to %d"`, primaries/2-1)}}
 }
 
 // settingsWithPrefix returns the settings whose path starts with prefix.
@@ -440,7 +440,7 @@ func randomEvent(d *rng, table string) draft {
 			odds = 2
 		}
 		if slices.Contains(a.Settings, key) && key != needed &&
-			!slices.Contains([]string{"node", "nodes", "slots", "key"}, key) &&
+			!slices.Contains([]string{"node", "slots", "key"}, key) &&
 			d.oneIn(odds) {
 			all = all.withRandomValue(d, table, key, &s)
 		}

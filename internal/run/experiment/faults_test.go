@@ -88,9 +88,9 @@ func TestFaultFindings(t *testing.T) {
 				{rule: rule.ReplicationLag},
 			}},
 		{"by order", `event.order = { at = "5s", do = "failover", node = "replica 0.0" }`, nil},
-		{"no replica", `event.kill = { at = "5s", do = "kill", nodes = ["primary 0", "replica 0.0"] }`,
+		{"no replica", `event.kill = { at = "5s", do = "kill", node = ["primary 0", "replica 0.0"] }`,
 			[]wantedFinding{{rule: rule.NoReplica, nodes: []string{"primary 0", "replica 0.0"}}}},
-		{"no quorum", `event.kill = { at = "5s", do = "kill", nodes = ["primary 0", "primary 1"] }`,
+		{"no quorum", `event.kill = { at = "5s", do = "kill", node = ["primary 0", "primary 1"] }`,
 			[]wantedFinding{{rule: rule.NoQuorum, nodes: []string{"primary 0", "primary 1"}, detail: "1 of 3"}}},
 		{"old data", kill + `"10s" }
 			event.cut = { at = "1s", do = "disconnect-replica", node = "replica 0.0", for = "60s" }`, []wantedFinding{

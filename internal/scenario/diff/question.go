@@ -19,7 +19,7 @@ type Version struct {
 var (
 	runKeys      = []patch.Path{"load", "hold_peak", "duration", "warmup"}
 	scheduleKeys = []patch.Path{"rate", "read_rate", "steps", "ramp", "on_off", "speed"}
-	occasionKeys = []patch.Path{"at", "when", "after", "of", "delay", "node", "nodes"} // of a planned event
+	occasionKeys = []patch.Path{"at", "when", "after", "of", "delay", "node"} // of a planned event
 )
 
 // A Question is what one version needs in order to face the question of another.

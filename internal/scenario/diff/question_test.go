@@ -24,7 +24,7 @@ func TestAsk(t *testing.T) {
 		{``, `workload.reads.size = 20; workload.reads.rate = "10/s"`},
 		{``, `workload.reads.popularity = "zipf(1)"; workload.job.size = 9`},
 		{``, `workload.views.rate = "0/s"; workload.n = { kind = "counter", key = "n", rate = "100/s" }`},
-		{``, `event.grow = { when = "node.utilization.max > 80% for 2s", do = "scale-out", nodes = ["added 0"] }`},
+		{``, `event.grow = { when = "node.utilization.max > 80% for 2s", do = "scale-out", node = ["added 0"] }`},
 		{``, `event.more = { at = "1s", do = "flushall", node = "primary 1" }`},
 	} {
 		text := today + test.question + "\n[strategy.both]\n" + test.question + "\n" + test.system

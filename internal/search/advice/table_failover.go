@@ -164,7 +164,7 @@ var failoverMitigations = []mitigation{{
 	apply: func(p *problem) edit {
 		replicas, last := p.orphanedReplicas()
 		at := last + maxFailoverTime(p.Cluster.NodeTimeout)
-		return set("do", "takeover").and("at", at).and("nodes", replicas).under(patch.Event("manual-takeover")).
+		return set("do", "takeover").and("at", at).and("node", replicas).under(patch.Event("manual-takeover")).
 			onlyIf(p.isCluster() && replicas != nil && at < p.Warmup+p.Duration)
 	},
 }, {
@@ -276,7 +276,7 @@ func (p *problem) handOver() (all edit) {
 		if replicas != nil && p.Cluster.NumSentinels() > 0 {
 			replicas = []string{"sentinel 0"} // SENTINEL FAILOVER goes to a Sentinel, which chooses the replica.
 		}
-		all = all.plus(set("do", "failover").and("at", max(at/2, at-lead)).and("nodes", replicas).
+		all = all.plus(set("do", "failover").and("at", max(at/2, at-lead)).and("node", replicas).
 			under(patch.Event("handover-before-" + e.Name)).
 			onlyIf(replicas != nil))
 	}
@@ -301,7 +301,7 @@ func (p *problem) failBack() edit {
 		}
 	}
 	at := time.Duration((settled + lostAt) / 2 * float64(time.Second)).Round(100 * time.Millisecond)
-	return set("do", "failover").and("at", at).and("nodes", former).under(patch.Event("fail-back")).
+	return set("do", "failover").and("at", at).and("node", former).under(patch.Event("fail-back")).
 		onlyIf(lostAt > 0 && former != nil)
 }
 
