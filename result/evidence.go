@@ -10,13 +10,13 @@ import (
 // Evidence says how well a scenario is backed by measurements of a real cluster. The importer
 // writes it to the scenario's [basis] table, and every answer about the scenario carries it.
 type Evidence struct {
-	Nodes    []NodeFit `json:"nodes,omitempty" toml:"nodes" about:"load that was measured on each real node, and what the scenario reproduced when it was imported"`
+	Nodes    []NodeFit `json:"nodes,omitempty" toml:"nodes" advanced:"true" about:"load that was measured on each real node, and what the scenario reproduced when it was imported"`
 	Inputs   []Input   `json:"inputs,omitempty" toml:"inputs" about:"parts of the scenario that were not measured; every verdict lists them"`
-	Symptoms []Symptom `json:"symptoms,omitempty" toml:"symptoms" about:"problems of the real cluster that the scenario does not reproduce; every verdict lists them"`
-	Keys     []Symptom `json:"keys,omitempty" toml:"keys" about:"hot and big keys of the real cluster that the scenario includes; every verdict lists them"`
+	Symptoms []Symptom `json:"symptoms,omitempty" toml:"symptoms" advanced:"true" about:"problems of the real cluster that the scenario does not reproduce; every verdict lists them"`
+	Keys     []Symptom `json:"keys,omitempty" toml:"keys" advanced:"true" about:"hot and big keys of the real cluster that the scenario includes; every verdict lists them"`
 
-	Stalls      []string `json:"stalls,omitempty" toml:"stalls" about:"slow commands that were measured on the real cluster and that the scenario includes; every verdict lists them"`
-	Differences []string `json:"differences,omitempty" toml:"differences" about:"other measurements that the scenario did not reproduce, such as memory or network traffic; every verdict warns about them"`
+	Stalls      []string `json:"stalls,omitempty" toml:"stalls" advanced:"true" about:"slow commands that were measured on the real cluster and that the scenario includes; every verdict lists them"`
+	Differences []string `json:"differences,omitempty" toml:"differences" advanced:"true" about:"other measurements that the scenario did not reproduce, such as memory or network traffic; every verdict warns about them"`
 }
 
 // A NodeFit compares a real node with its simulated counterpart. A measurement is 0 if it is unknown.

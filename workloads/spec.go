@@ -49,7 +49,7 @@ type Spec struct {
 	Ramp      *Ramp            `toml:"ramp" about:"linear change from rate to another rate"`
 	Clump     float64          `toml:"clump" default:"1" range:"1 to 4096" about:"with rate, mean number of operations that one process starts at the same instant; with client.pipelined, they share socket reads"`
 	OnOff     *OnOff           `toml:"on_off" about:"alternates between periods of traffic at rate and idle periods"`
-	Workers   int              `toml:"workers" takes:"workers" common:"true" range:"1 to 1000000" about:"number of closed-loop clients, each of which waits for a reply before its next operation; set either workers or rate"`
+	Workers   int              `toml:"workers" takes:"workers" range:"1 to 1000000" about:"number of closed-loop clients, each of which waits for a reply before its next operation; set either workers or rate"`
 	ThinkTime sim.Distribution `toml:"think_time" about:"how long a worker pauses after each reply or pipeline; can be a distribution"`
 	Pipeline  int              `toml:"pipeline" default:"1" range:"1 to 4096" about:"number of commands that a worker sends at once"`
 
@@ -61,8 +61,8 @@ type Spec struct {
 	Elements         int              `toml:"elements" range:"0 to 4294967295" about:"makes each key a collection with this many elements, under 4 GiB in total; 0 means a string"`
 	Type             string           `toml:"type" choices:"hash, list, set, zset, stream" about:"collection type, hash by default; lists and streams grow and shrink unless grows is false, and may start empty"`
 	Grows            *bool            `toml:"grows" about:"whether a collection changes its length; by default, a hash, set or zset does only if it starts empty or a command removes members"`
-	DistinctIntegers int              `toml:"distinct_integers" range:"0 to 10000" about:"makes values integers with this many distinct values, so that nodes can use shared integer objects"`
-	TTL              sim.Distribution `toml:"ttl" common:"true" bare:"s" about:"TTL applied by SETEX, EXPIRE and scripts; by default, keys do not expire during the run; can be a distribution"`
+	DistinctIntegers int              `toml:"distinct_integers" advanced:"true" range:"0 to 10000" about:"makes values integers with this many distinct values, so that nodes can use shared integer objects"`
+	TTL              sim.Distribution `toml:"ttl" bare:"s" about:"TTL applied by SETEX, EXPIRE and scripts; by default, keys do not expire during the run; can be a distribution"`
 	Command          string           `toml:"command" default-batch:"mget" default-burst:"set" about:"command that each operation runs, such as \"mset\" or \"del\"; a burst can also use \"publish\""`
 	Size             int              `toml:"size" range-batch:"1 to 65535" range-burst:"1 to 200000000" about:"batch: keys per operation; burst: keys per burst"`
 	Order            string           `toml:"order" default-batch:"random" choices:"random, given, shuffled" about:"how a batch picks its keys: by popularity (random), consecutively (given), or consecutively and then shuffled (shuffled)"`
@@ -73,7 +73,7 @@ type Spec struct {
 	MaxLength       int            `toml:"max_length" range:"0 to 1000000000" also:"maxlen" about:"number of entries to which XADD trims its stream (MAXLEN); 0 means no limit"`
 	Script          []string       `toml:"script" also:"transaction, lua" about:"commands that EVAL, FCALL or EXEC runs for each key, such as [\"zadd\", \"zrange 10\"]; also \"del other\" (another key) and \"incr once\""`
 	ScriptTime      time.Duration  `toml:"script_time" range:"0s to 1h" about:"measured execution time of the script or transaction; by default, the sum of its commands"`
-	ScriptAbsentKey bool           `toml:"script_absent_key" about:"the script also declares a key that never exists, such as a channel, so it gets TRYAGAIN during a migration"`
+	ScriptAbsentKey bool           `toml:"script_absent_key" advanced:"true" about:"the script also declares a key that never exists, such as a channel, so it gets TRYAGAIN during a migration"`
 	// Custom holds the commands that the scenario declares, by lowercase name.
 	Custom map[string]wire.Command
 

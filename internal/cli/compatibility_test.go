@@ -3,9 +3,14 @@ package cli
 import (
 	"os"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/BurntSushi/toml"
+
+	"hotslot/internal/scenario"
 )
 
 // forEachFrozenVersion runs test on the files that each release has left in testdata/compatibility.
@@ -48,7 +53,8 @@ func TestFrozenScenariosAndResults(t *testing.T) {
 	})
 }
 
-// The reference pages are generated from the code, so they list every name that a scenario can use.
+// The reference pages are generated from the code, so they list every name that the promise covers. Advanced
+// settings have a page of their own, which is not frozen. A setting that moves there fails this test.
 func TestFrozenNames(t *testing.T) {
 	forEachFrozenVersion(t, func(t *testing.T, dir string) {
 		for _, page := range []string{"settings", "actions", "metrics"} {
@@ -64,6 +70,27 @@ func TestFrozenNames(t *testing.T) {
 			for name := range strings.FieldsSeq(string(names)) {
 				if !strings.Contains(rows, "\n| `"+name+"`") {
 					t.Errorf("%s is no longer among the %s", name, page)
+				}
+			}
+		}
+	})
+}
+
+// A frozen scenario can never be edited, so an advanced setting in it would be frozen too.
+func TestFrozenScenariosUseNoAdvancedSetting(t *testing.T) {
+	forEachFrozenVersion(t, func(t *testing.T, dir string) {
+		files, _ := filepath.Glob(dir + "*.toml")
+		for _, file := range files {
+			meta, err := toml.DecodeFile(file, new(map[string]any))
+			if err != nil {
+				t.Fatal(err)
+			}
+			for _, s := range slices.Concat(scenario.AllSettings()...) {
+				// A strategy or [vary] adds a prefix to the path.
+				path := regexp.MustCompile(`(^|\.)` + strings.ReplaceAll(s.Path, "NAME", "[^.]+") + "$")
+				isSetting := func(key toml.Key) bool { return path.MatchString(key.String()) }
+				if s.Advanced && slices.ContainsFunc(meta.Keys(), isSetting) {
+					t.Errorf("%s uses the advanced setting %s", file, s.Path)
 				}
 			}
 		}

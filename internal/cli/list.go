@@ -174,7 +174,9 @@ Topics:
 The lists of settings, scenarios and metrics show only what most people need.
 Add --all to see everything, or a keyword to search the whole list.
 
-You can search the settings by table, by name, or by their name in redis.conf.`,
+You can search the settings by table, by name, or by their name in redis.conf.
+The keyword "advanced" lists the constants of the model and the quirks of client
+libraries, which may change in a minor release.`,
 		Example: `  simulate list scenarios
   simulate list metrics --all
   simulate list libraries lettuce

@@ -11,7 +11,7 @@ import (
 
 // listSettings lists settings with their defaults, by TOML table. A keyword selects the
 // settings or tables of that name or, if there are none, the settings whose description
-// mentions it.
+// mentions it. The keyword "advanced" selects the advanced settings.
 func listSettings(sel selection) ([]section, error) {
 	if sel.isShort() {
 		sections := settingSections((*scenario.Setting).Summary, func(s *scenario.Setting) bool { return s.Common })
@@ -19,7 +19,8 @@ func listSettings(sel selection) ([]section, error) {
 		return append(sections, moreNote("settings", len(slices.Concat(scenario.AllSettings()...)), "retry")), nil
 	}
 	named := func(s *scenario.Setting) bool {
-		return strings.Contains("."+s.Path+".", "."+sel.keyword+".") || s.Matches(sel.keyword)
+		isInPath := strings.Contains("."+s.Path+".", "."+sel.keyword+".")
+		return isInPath || s.Matches(sel.keyword) || s.Advanced && sel.keyword == "advanced"
 	}
 	if sections := settingSections((*scenario.Setting).Text, named); sel.keyword != "" && sections != nil {
 		return sections, nil
@@ -33,20 +34,29 @@ func listSettings(sel selection) ([]section, error) {
 	return sections, nil
 }
 
-// settingSections returns the wanted settings, with one section per TOML table.
+// settingSections returns the wanted settings, with one section per TOML table and a last one for those that
+// are advanced.
 func settingSections(
 	describe func(*scenario.Setting) string, wanted func(*scenario.Setting) bool,
 ) (sections []section) {
+	advanced := section{title: "Advanced settings, which may change in a minor release"}
 	for _, settings := range scenario.AllSettings() {
 		var rows [][]string
 		for _, s := range settings {
-			if wanted(&s) {
-				rows = append(rows, []string{s.Path, s.Default, describe(&s)})
+			switch row := []string{s.Path, s.Default, describe(&s)}; {
+			case !wanted(&s):
+			case s.Advanced:
+				advanced.rows = append(advanced.rows, row)
+			default:
+				rows = append(rows, row)
 			}
 		}
 		if rows != nil {
 			sections = append(sections, section{rows: rows})
 		}
+	}
+	if advanced.rows != nil {
+		sections = append(sections, advanced)
 	}
 	return sections
 }

@@ -28,7 +28,7 @@ type eventTable struct {
 	Delay  sim.Distribution `toml:"delay" about:"time between the trigger (after or when) and the action; can be a distribution"`
 	Every  sim.Distribution `toml:"every" about:"interval at which the action repeats; without at, it first runs after one interval; can be a distribution"`
 	Repeat int              `toml:"repeat" range:"1 to 10000" about:"total number of times that an action with every runs; by default it repeats until the run ends"`
-	Do     string           `toml:"do" common:"true" about:"action to perform; see simulate list actions"`
+	Do     string           `toml:"do" common:"true" about:"action to perform, such as \"kill\" or \"reshard\"; see simulate list actions"`
 
 	Node []fault.Selector `toml:"node" common:"true" also:"nodes" about:"target of the action: \"primary 0\", \"replica 0.1\", \"primary of key foo\", \"busiest primary\", \"zone 1\", \"all\", or a list"`
 	From []fault.Selector `toml:"from" about:"other side of a network fault (default: all other nodes, but not clients), or reshard sources (default: all primaries)"`

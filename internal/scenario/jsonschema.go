@@ -72,6 +72,9 @@ func properties(t reflect.Type, name string) object {
 	for _, s := range schema.Settings(t, name) {
 		p := orReset(property(&s, s.Field.Type))
 		if about := s.Description(); about != "" {
+			if s.Tag("advanced") == "true" {
+				about += "; advanced, so it may change in a minor release"
+			}
 			p["description"] = about
 		}
 		if text := formatDefault(&s, "NAME"); text != "" {

@@ -28,6 +28,7 @@ type Setting struct {
 	RealName    string   // its name on a real system, such as "cluster-node-timeout", or ""
 	Description string   // one-line description, which ends with RealName in parentheses
 	Common      bool     // most users need the setting, so short lists include it
+	Advanced    bool     // it is listed apart, and the compatibility promise does not cover it
 }
 
 // Summary returns the description without the details that follow its first semicolon.
@@ -86,8 +87,7 @@ var allSettings = sync.OnceValue(func() [][]Setting {
 			Description: "overrides duration, warmup or any setting below for one strategy, using the same path; " +
 				`"" resets it to its default`},
 		Setting{
-			Path:   "vary.*",
-			Common: true,
+			Path: "vary.*",
 			Description: "list of values for any setting below, such as cluster.primaries = [3, 6]; " +
 				"every strategy runs with each value",
 		},
@@ -133,6 +133,7 @@ func describe(path, name string, t reflect.Type) (all []Setting) {
 				RealName:    s.RealName(),
 				Description: s.Description(),
 				Common:      s.Tag("common") == "true" && name != "proxy" && path != "workload.NAME.cache.",
+				Advanced:    s.Tag("advanced") == "true",
 			})
 			last := &all[len(all)-1]
 			if choices := settingChoices(&s); len(choices) > 10 {

@@ -24,6 +24,9 @@ func TestSchema(t *testing.T) {
 			t.Errorf("%s is defined twice or has a description of invalid length %d", s.Path, n)
 		}
 		seen[s.Path] = true
+		if s.Common && s.Advanced {
+			t.Errorf("%s is both common and advanced", s.Path)
+		}
 	}
 	for _, kind := range append(workloadKinds("kind"), "proxy", "client") {
 		for _, table := range []reflect.Type{reflect.TypeFor[Settings](), reflect.TypeFor[Scenario](),
@@ -105,8 +108,10 @@ cluster.primaries = 6
 
 ## Common settings
 
-Most scenarios need only these settings, which ` + "`simulate list settings`" + ` also prints. The rest of this page
-describes every setting, as ` + "`simulate list settings --all`" + ` does. NAME stands for a name that you choose.
+Most scenarios need only these settings, which ` + "`simulate list settings`" + ` also prints. NAME stands for a name
+that you choose. The rest of this page describes all settings except the [advanced ones](advanced-settings.md),
+which are the constants of the model and the quirks of client libraries.
+` + "`simulate list settings --all`" + ` prints both.
 
 | Setting | Default | Description |
 |---|---|---|
@@ -136,19 +141,7 @@ You can write a duration as a distribution: "uniform(from, to)", "exponential(me
 Editors with a TOML language server can complete and validate settings using a JSON Schema. Generate it with
 ` + "`simulate list schema > schema.json`, and add `#:schema ./schema.json`" + ` as the first line of your scenario.
 `)
-	for _, table := range AllSettings() {
-		name, _, inner := strings.Cut(table[0].Path, ".")
-		if !inner {
-			name = "Top-level settings"
-		}
-		fmt.Fprintf(&b, "\n## %s\n\n| Setting | Default | Values | Description |\n|---|---|---|---|\n", name)
-		for _, s := range table {
-			values := s.Range
-			s.Range = "" // otherwise Text would append it
-			fmt.Fprintf(&b, "| `%s` | %s | %s | %s |\n", s.Path, s.Default, values,
-				strings.ReplaceAll(s.Text(), "|", `\|`))
-		}
-	}
+	b.WriteString(settingTables(func(s Setting) bool { return s.Advanced }))
 	b.WriteString("\n## Kinds of workload\n\nEvery kind also accepts the workload settings that no row mentions.\n\n" +
 		"| Kind | Description | Required settings | Other settings |\n|---|---|---|---|\n")
 	for _, k := range workloads.Kinds() {
@@ -166,7 +159,46 @@ Editors with a TOML language server can complete and validate settings using a J
 	golden.File(t, "../../docs/reference/settings.md", b.String())
 }
 
-// The JSON Schema covers every setting.
+// The compatibility tests rely on this page to hold exactly the settings that settings.md leaves out.
+func TestAdvancedSettingsPage(t *testing.T) {
+	const intro = `# Advanced settings
+
+These settings are the constants of the model, the quirks of client libraries, and the records that an import keeps.
+You rarely need to write one. A [cost profile](../design/costs.md) or a calibration supplies the costs, and
+` + "`client.library`" + ` supplies the quirks.
+
+They work like the [other settings](settings.md), but **a minor release may rename, redefine or remove them**. See
+[Compatibility](compatibility.md#advanced-settings). ` + "`simulate list settings advanced`" + ` prints the same list.
+A client setting that is listed here is also advanced in the proxy table.
+`
+	page := intro + settingTables(func(s Setting) bool { return !s.Advanced })
+	golden.File(t, "../../docs/reference/advanced-settings.md", page)
+}
+
+// settingTables returns a Markdown section for each TOML table, without the settings that omit reports.
+func settingTables(omit func(Setting) bool) string {
+	var b strings.Builder
+	for _, table := range AllSettings() {
+		name, _, inner := strings.Cut(table[0].Path, ".")
+		if !inner {
+			name = "Top-level settings"
+		}
+		table = slices.DeleteFunc(slices.Clone(table), omit)
+		if len(table) == 0 {
+			continue
+		}
+		fmt.Fprintf(&b, "\n## %s\n\n| Setting | Default | Values | Description |\n|---|---|---|---|\n", name)
+		for _, s := range table {
+			values := s.Range
+			s.Range = "" // otherwise Text would append it
+			fmt.Fprintf(&b, "| `%s` | %s | %s | %s |\n", s.Path, s.Default, values,
+				strings.ReplaceAll(s.Text(), "|", `\|`))
+		}
+	}
+	return b.String()
+}
+
+// The JSON Schema covers every setting, and says which are advanced.
 func TestJSONSchema(t *testing.T) {
 	var whole map[string]any
 	if err := json.Unmarshal([]byte(JSONSchema()), &whole); err != nil {
@@ -192,6 +224,10 @@ func TestJSONSchema(t *testing.T) {
 			if at == nil && key != "*" {
 				t.Fatalf("%s is missing from the schema at path element %d", s.Path, i)
 			}
+		}
+		entry, _ := at.(map[string]any)
+		if about, _ := entry["description"].(string); strings.Contains(about, "; advanced") != s.Advanced {
+			t.Errorf("%s has the description %q in the schema, but Advanced is %t", s.Path, about, s.Advanced)
 		}
 	}
 }

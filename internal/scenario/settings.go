@@ -57,7 +57,7 @@ type Cluster struct {
 	Isolate   []string `toml:"isolate" also:"dedicated, own_shard" about:"keys or hash tags whose slots each start on a primary of their own, such as [\"{acme}\"]; these are the last of cluster.primaries"`
 	Gossip    bool     `toml:"gossip" default:"true" also:"bus, failover" about:"whether nodes run the cluster bus and fail over; if false, replicas are always in sync and are never promoted"`
 	Machines  int      `toml:"machines" range:"0 to 10000" also:"hosts" about:"number of machines that the nodes share; 0 gives each node its own"`
-	Zones     int      `toml:"zones" common:"true" range:"0 to 250" about:"number of availability zones that the machines are spread across; 0 means a single zone"`
+	Zones     int      `toml:"zones" range:"0 to 250" about:"number of availability zones that the machines are spread across; 0 means a single zone"`
 	Cores     int      `toml:"cores" takes:"hardware" range:"0 to 1024" also:"cpu, cpus" about:"cores per machine (per node unless machines is set), shared by main threads, I/O threads and fork children; 0 means no limit"`
 
 	ExtraData int64 `toml:"extra_data" takes:"environment" unit:"bytes" about:"data on all primaries together in addition to the workloads' keys; every slot holds an equal part, which is never evicted"`
@@ -93,14 +93,14 @@ type Workload struct {
 
 	// The loader has already applied Slots to the names of the keys, and BasisName to the paths in [Basis].
 	Slots     []int  `toml:"slots" range:"0 to 16383" about:"slot of each key or hash tag; a name gets a suffix to hash there, unless a strategy sets other keys"`
-	BasisName string `toml:"basis_name" about:"name of an imported workload in the paths of [basis], so that its table can be renamed; its keys count as today's data"`
+	BasisName string `toml:"basis_name" advanced:"true" about:"name of an imported workload in the paths of [basis], so that its table can be renamed; its keys count as today's data"`
 
 	ReadFrom client.ReadFrom `toml:"read_from" takes:"client" choices:"primary, replica, any, nearest, nearest-replica, az-affinity, az-affinity-replicas-and-primary" about:"overrides client.read_from for this workload"`
 	Cache    *cache.Config   `toml:"cache" about:"a local cache for this workload only, such as { entries = 500, ttl = \"100ms\" }; replaces all of client.cache"`
 
 	Split      client.Split `toml:"split" choices:"none, per-slot, per-slot-sequential, per-node" about:"overrides client.split for this workload; a script or transaction is split only if this is set"`
 	ChunkSize  *int         `toml:"chunk_size" range:"0 to 4096" about:"overrides client.chunk_size for this workload"`
-	ChunkFirst *bool        `toml:"chunk_first" about:"overrides client.chunk_first for this workload"`
+	ChunkFirst *bool        `toml:"chunk_first" advanced:"true" about:"overrides client.chunk_first for this workload"`
 	ThenExpire bool         `toml:"then_expire" about:"follow each MSET with an EXPIRE for every key"`
 
 	Prefill *float64 `toml:"prefill" unit:"share" range:"0 to 1" about:"fraction of the workload's keys that exist at the start; by default all, or those with a TTL that the writes keep alive"`

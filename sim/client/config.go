@@ -12,7 +12,7 @@ import (
 // Config describes the application processes and their client library.
 // The about tag of each field documents it.
 type Config struct {
-	Library        string           `toml:"library" common:"true" list:"libraries" toml-proxy:"-" about:"client library to model; its profile supplies defaults for the other client settings"`
+	Library        string           `toml:"library" common:"true" list:"libraries" toml-proxy:"-" about:"client library to model, such as \"lettuce\" or \"go-redis\"; its profile supplies defaults for the other client settings"`
 	Processes      int              `toml:"processes" common:"true" default:"10" range:"1 to 10000" also:"clients" toml-proxy:"-" about:"number of application processes"`
 	Connections    int              `toml:"connections" common:"true" default-proxy:"1" range:"0 to 10000" range-proxy:"1 to 1024" also:"pool_size" about:"connections from each process to each node; 0 uses a separate connection for every request in flight" about-proxy:"connections from each worker to each node, shared by all requests"`
 	Pipelined      bool             `toml:"pipelined" toml-proxy:"-" about:"multiplex requests over shared connections without waiting for earlier replies"`
@@ -21,17 +21,17 @@ type Config struct {
 	Deadline       time.Duration    `toml:"deadline" bare:"ms" about:"time limit for a whole operation, including retries; 0 means no limit"`
 	MaxRedirects   int              `toml:"max_redirects" default:"5" range:"0 to 100" about:"maximum MOVED and ASK redirections that a command follows before it fails"`
 	OnMoved        OnMoved          `toml:"on_moved" default:"update-slot" choices:"update-slot, update-shard, refresh, ignore" about:"what a MOVED reply updates in the slot map: that slot, all slots of a shard that failed over, the whole map, or nothing"`
-	RefreshOnAsk   bool             `toml:"refresh_on_ask" about:"reload the slot map after an ASK redirection; short for that entry of refresh_on"`
-	KnownNodesOnly bool             `toml:"known_nodes_only" toml-proxy:"-" about:"a command that is redirected to a node without slots in the slot map uses up retries until a reload lists that node"`
-	Asking         Asking           `toml:"asking" default:"each" choices:"each, once, never" about:"after ASK, send ASKING before each command, only before the first of those redirected together, or never"`
-	InitialSlotMap string           `toml:"initial_slot_map" default:"current" about:"slot map that clients start with: \"current\", \"shifted\" (every slot is wrong) or \"primaries:N\" (the layout for N primaries)"`
+	RefreshOnAsk   bool             `toml:"refresh_on_ask" advanced:"true" about:"reload the slot map after an ASK redirection; short for that entry of refresh_on"`
+	KnownNodesOnly bool             `toml:"known_nodes_only" advanced:"true" toml-proxy:"-" about:"a command that is redirected to a node without slots in the slot map uses up retries until a reload lists that node"`
+	Asking         Asking           `toml:"asking" advanced:"true" default:"each" choices:"each, once, never" about:"after ASK, send ASKING before each command, only before the first of those redirected together, or never"`
+	InitialSlotMap string           `toml:"initial_slot_map" advanced:"true" default:"current" about:"slot map that clients start with: \"current\", \"shifted\" (every slot is wrong) or \"primaries:N\" (the layout for N primaries)"`
 	ColdStart      bool             `toml:"cold_start" takes:"environment" about:"processes start with the run, as after a deployment: pools and local caches are empty, and all workers send at once"`
 	Split          Split            `toml:"split" default:"per-slot" choices:"none, per-slot, per-slot-sequential, per-node" about:"how a multi-key operation that spans slots is split into commands"`
 	ChunkSize      int              `toml:"chunk_size" range:"0 to 4096" about:"maximum keys per command; 0 means no limit"`
-	ChunkFirst     bool             `toml:"chunk_first" about:"divide keys into chunks before grouping them by slot, instead of after"`
+	ChunkFirst     bool             `toml:"chunk_first" advanced:"true" about:"divide keys into chunks before grouping them by slot, instead of after"`
 	CPUPerCommand  sim.Distribution `toml:"cpu_per_command" toml-proxy:"-" range:"0s to 1h" about:"client CPU time to send a command and read its reply; can be a distribution"`
 	CPUPerValue    time.Duration    `toml:"cpu_per_value" toml-proxy:"-" range:"0s to 1s" about:"client CPU time to encode or decode one value, or one element when a whole collection is read"`
-	CPUPerSlotMap  time.Duration    `toml:"cpu_per_slot_map" toml-proxy:"-" range:"0s to 1h" about:"client CPU time to parse a slot map"`
+	CPUPerSlotMap  time.Duration    `toml:"cpu_per_slot_map" advanced:"true" toml-proxy:"-" range:"0s to 1h" about:"client CPU time to parse a slot map"`
 	Cores          int              `toml:"cores" takes:"hardware" default:"1" range:"1 to 1024" toml-proxy:"-" about:"CPU cores per process"`
 
 	Retries         int           `toml:"retries" common:"true" range:"0 to 1000" about:"maximum number of times that a failed command is retried"`
@@ -40,28 +40,28 @@ type Config struct {
 	RetryBackoffMax time.Duration `toml:"retry_backoff_max" default:"1s" bare:"ms" about:"maximum delay before a retry; 0 means no limit"`
 	RetryJitter     Jitter        `toml:"retry_jitter" default:"equal" choices:"equal, full, none" about:"how much of each retry delay is randomized: half with equal, all of it with full"`
 
-	RetryDelays    RetryDelays `toml:"retry_delays" about:"delays after specific errors, MOVED or ASK, overriding retry_backoff, such as { CLUSTERDOWN = \"250ms\" }; can be a distribution"`
-	BatchRetries   bool        `toml:"batch_retries" about:"commands that fail while a retry delay is in progress are all retried together when it ends"`
+	RetryDelays    RetryDelays `toml:"retry_delays" advanced:"true" about:"delays after specific errors, MOVED or ASK, overriding retry_backoff, such as { CLUSTERDOWN = \"250ms\" }; can be a distribution"`
+	BatchRetries   bool        `toml:"batch_retries" advanced:"true" about:"commands that fail while a retry delay is in progress are all retried together when it ends"`
 	MaxAttempts    int         `toml:"max_attempts" range:"0 to 1000" about:"maximum attempts per command, counting both redirections and retries; 0 means no combined limit"`
 	RetryReadsOnly bool        `toml:"retry_reads_only" about:"retry reads but never writes"`
 
-	WhenDisconnected      WhenDisconnected `toml:"when_disconnected" default:"connect" choices:"connect, random-node, wait" about:"what a command does if its node's connection is broken: reconnect, go to a random primary, or wait for retry_backoff"`
-	ReconnectTick         time.Duration    `toml:"reconnect_tick" toml-proxy:"-" range:"0 or 10us to 1h" about:"if set, waiting clients reconnect in the background on a timer with this resolution, and replica reads avoid the node"`
+	WhenDisconnected      WhenDisconnected `toml:"when_disconnected" advanced:"true" default:"connect" choices:"connect, random-node, wait" about:"what a command does if its node's connection is broken: reconnect, go to a random primary, or wait for retry_backoff"`
+	ReconnectTick         time.Duration    `toml:"reconnect_tick" advanced:"true" toml-proxy:"-" range:"0 or 10us to 1h" about:"if set, waiting clients reconnect in the background on a timer with this resolution, and replica reads avoid the node"`
 	CloseStaleConnections bool             `toml:"close_stale_connections" about:"after a slot map reload, close connections to removed or disconnected nodes; their commands fail with CONNECTION"`
 
 	RefreshOn          RefreshTriggers `toml:"refresh_on" about:"errors that trigger a slot map reload, such as { MOVED = \"0s\", TIMEOUT = \"every 2nd of a command\" }; Lettuce's adaptive refresh"`
 	RefreshOnError     bool            `toml:"refresh_on_error" default:"true" about:"reload the slot map after a broken connection, a timeout or CLUSTERDOWN; short for those three entries of refresh_on"`
 	RefreshMinInterval time.Duration   `toml:"refresh_min_interval" default:"100ms" about:"minimum time between error-triggered slot map reloads; a reload requested sooner is delayed"`
-	RefreshDropsEarly  bool            `toml:"refresh_drops_early" toml-proxy:"-" about:"drop reloads requested within refresh_min_interval instead of delaying them; periodic reloads then run independently"`
+	RefreshDropsEarly  bool            `toml:"refresh_drops_early" advanced:"true" toml-proxy:"-" about:"drop reloads requested within refresh_min_interval instead of delaying them; periodic reloads then run independently"`
 	RefreshInterval    time.Duration   `toml:"refresh_interval" range:"0 or 1ms to 876000h" about:"reload the slot map whenever it reaches this age; 0 disables periodic reloads"`
 
-	RefreshCommand       RefreshCommand `toml:"refresh_command" default:"cluster slots" choices:"cluster slots, cluster shards, cluster nodes" about:"command used to load the slot map"`
+	RefreshCommand       RefreshCommand `toml:"refresh_command" advanced:"true" default:"cluster slots" choices:"cluster slots, cluster shards, cluster nodes" about:"command used to load the slot map"`
 	RefreshSources       int            `toml:"refresh_sources" default:"1" range:"1 to 11000" about:"number of nodes queried in parallel for the slot map; 11000 means all of them"`
-	RefreshSelect        RefreshSelect  `toml:"refresh_select" default:"largest" choices:"largest, first, all" about:"which of several replies to use: the one with the most nodes, the first, or (all) the largest once even frozen nodes have replied"`
-	RefreshFrom          RefreshFrom    `toml:"refresh_from" default:"random" choices:"random, first, per-process, seed-nodes" about:"node to query first: random, the same for all processes, fixed per process, or (seed-nodes) the redirecting node or node 0"`
-	RefreshConnectsFirst bool           `toml:"refresh_connects_first" toml-proxy:"-" about:"connect to all refresh_sources before querying any, so a frozen node delays the reload by timeout or deadline"`
-	RefreshConcurrently  bool           `toml:"refresh_concurrently" about:"start a new slot map reload for every error, even if one is already in progress"`
-	RefreshSynchronized  bool           `toml:"refresh_synchronized" about:"all processes run their periodic slot map reloads at the same time"`
+	RefreshSelect        RefreshSelect  `toml:"refresh_select" advanced:"true" default:"largest" choices:"largest, first, all" about:"which of several replies to use: the one with the most nodes, the first, or (all) the largest once even frozen nodes have replied"`
+	RefreshFrom          RefreshFrom    `toml:"refresh_from" advanced:"true" default:"random" choices:"random, first, per-process, seed-nodes" about:"node to query first: random, the same for all processes, fixed per process, or (seed-nodes) the redirecting node or node 0"`
+	RefreshConnectsFirst bool           `toml:"refresh_connects_first" advanced:"true" toml-proxy:"-" about:"connect to all refresh_sources before querying any, so a frozen node delays the reload by timeout or deadline"`
+	RefreshConcurrently  bool           `toml:"refresh_concurrently" advanced:"true" about:"start a new slot map reload for every error, even if one is already in progress"`
+	RefreshSynchronized  bool           `toml:"refresh_synchronized" advanced:"true" about:"all processes run their periodic slot map reloads at the same time"`
 
 	CheckReplicas bool `toml:"check_replicas" about:"when loading the slot map, skip replicas that INFO replication shows are not in sync"`
 
@@ -93,16 +93,16 @@ type Config struct {
 // pools have that size, whereas here its commands share the connections that are open so far.
 type Pool struct {
 	ConnectTimeout    time.Duration `toml:"connect_timeout" bare:"ms" about:"timeout for opening a connection; with 0, connections open instantly and cost the nodes no CPU"`
-	ConnectRetries    int           `toml:"connect_retries" range:"0 to 100" about:"how often a refused connection attempt is repeated, until as many connections have failed in a row as the pool holds"`
+	ConnectRetries    int           `toml:"connect_retries" advanced:"true" range:"0 to 100" about:"how often a refused connection attempt is repeated, until as many connections have failed in a row as the pool holds"`
 	KeepOpen          bool          `toml:"keep_open" about:"keep the pool full by reopening any connections that are lost"`
-	InitialSize       int           `toml:"initial_size" range:"0 to 10000" about:"connections to each node that a process opens when it starts, one after another; at most connections"`
-	KeepOnTimeout     bool          `toml:"keep_on_timeout" about:"a command that times out leaves its connection in the pool, and waits at most wait_timeout for a new one to open"`
+	InitialSize       int           `toml:"initial_size" advanced:"true" range:"0 to 10000" about:"connections to each node that a process opens when it starts, one after another; at most connections"`
+	KeepOnTimeout     bool          `toml:"keep_on_timeout" advanced:"true" about:"a command that times out leaves its connection in the pool, and waits at most wait_timeout for a new one to open"`
 	Backoff           time.Duration `toml:"backoff" default:"10ms" bare:"ms" about:"delay before the next connection attempt: fixed with connect_retries; with keep_open, it doubles each time, minus up to 50% jitter"`
 	BackoffMax        time.Duration `toml:"backoff_max" default:"1s" bare:"ms" about:"with keep_open, maximum delay between connection attempts; 0 means no limit"`
 	Blocking          bool          `toml:"blocking" default:"true" about:"wait if no connection is free; if false, the command fails at once with POOL. A wait_timeout overrides a library's false"`
 	WaitTimeout       time.Duration `toml:"wait_timeout" bare:"ms" about:"how long a command waits for a free connection before it fails; 0 means no limit"`
-	StrandsWaiters    bool          `toml:"strands_waiters" about:"leave commands waiting when a lost connection cannot be replaced, as Apache Commons Pool does"`
-	LockDuringRefresh bool          `toml:"lock_during_refresh" about:"block new commands while the process loads the slot map over a pooled connection"`
+	StrandsWaiters    bool          `toml:"strands_waiters" advanced:"true" about:"leave commands waiting when a lost connection cannot be replaced, as Apache Commons Pool does"`
+	LockDuringRefresh bool          `toml:"lock_during_refresh" advanced:"true" about:"block new commands while the process loads the slot map over a pooled connection"`
 }
 
 // Zone returns the availability zone of a process.

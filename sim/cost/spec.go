@@ -22,49 +22,49 @@ type Spec struct {
 	Profile          string                      `toml:"profile" common:"true" default:"network" list:"profiles" about:"cost profile that supplies the default CPU times; node.costs = \"round-100k\" is shorthand for this setting"`
 	Speed            *float64                    `toml:"speed" takes:"hardware" range:"0.001 to 1000" about:"core speed relative to the machine on which the CPU times were measured; 2 halves all CPU times"`
 	IOSpeedup        *float64                    `toml:"io_speedup" range:"0.01 to 100" about:"factor by which socket I/O and its encryption cost the main thread less, as with ElastiCache's enhanced I/O; 2 halves the CPU time"`
-	EventLoop        *time.Duration              `toml:"event_loop" range:"0s to 1h" about:"CPU time per event loop cycle"`
-	WakeUp           *float64                    `toml:"wake_up" range:"0 to 100" about:"added CPU time after a long sleep, when CPU caches are cold, as a multiple of event_loop plus connection"`
-	Connection       *time.Duration              `toml:"connection" range:"0s to 1h" about:"CPU time per connection served in a cycle, half for reading and half for writing"`
+	EventLoop        *time.Duration              `toml:"event_loop" advanced:"true" range:"0s to 1h" about:"CPU time per event loop cycle"`
+	WakeUp           *float64                    `toml:"wake_up" advanced:"true" range:"0 to 100" about:"added CPU time after a long sleep, when CPU caches are cold, as a multiple of event_loop plus connection"`
+	Connection       *time.Duration              `toml:"connection" advanced:"true" range:"0s to 1h" about:"CPU time per connection served in a cycle, half for reading and half for writing"`
 	Command          *sim.Distribution           `toml:"command" range:"0s to 1h" about:"CPU time of a single-key command; can be a distribution"`
 	CommandTime      map[string]sim.Distribution `toml:"commands" range:"0s to 1h" about:"CPU times of specific single-key commands, such as { get = \"5us\", eval = \"lognormal(1ms, 20ms)\" }"`
 	CustomReads      map[string]sim.Distribution `toml:"custom_reads" range:"0s to 1h" about:"up to 8 read commands that are not modeled, such as those of modules, with their CPU times: { \"json.get\" = \"5us\" }"`
 	CustomWrites     map[string]sim.Distribution `toml:"custom_writes" range:"0s to 1h" about:"up to 8 write commands that are not modeled, with their CPU times: { \"json.set\" = \"12us\" }"`
-	ExtraKey         *time.Duration              `toml:"extra_key" range:"0s to 1s" about:"CPU time for each key of a command after the first"`
-	PerByte          *float64                    `toml:"per_byte_ns" range:"0 to 1000" about:"CPU nanoseconds per byte of a value that is read or written"`
-	QueryBufferMove  *float64                    `toml:"query_buffer_move_ns" range:"0 to 1000000" about:"CPU nanoseconds per byte left in the query buffer after a command, which Redis moved before version 5.0"`
-	Cron             *time.Duration              `toml:"cron" range:"0s to 240h" upstream:"serverCron" about:"CPU time of each run of the node's periodic tasks"`
-	CronPerNode      *time.Duration              `toml:"cron_per_node" range:"0s to 1h" upstream:"clusterCron" about:"CPU time that the periodic tasks spend checking each other node"`
-	BusMessage       *time.Duration              `toml:"bus_message" range:"0s to 1h" about:"CPU time to send or receive a cluster bus packet"`
-	GossipEntry      *time.Duration              `toml:"gossip_entry" range:"0s to 1s" about:"CPU time per gossip entry in a cluster bus packet"`
-	PublishSend      *time.Duration              `toml:"publish_send" range:"0s to 1h" about:"CPU time to forward a published message to one other node"`
-	PublishReceive   *time.Duration              `toml:"publish_receive" range:"0s to 1h" about:"CPU time to receive a message that was published on another node"`
-	PublishDeliver   *time.Duration              `toml:"publish_deliver" range:"0s to 1h" about:"CPU time to add a published message to one subscriber's output buffer, excluding the write"`
-	Element          *time.Duration              `toml:"element" range:"0s to 1s" about:"CPU time to read or free one element of a collection"`
-	UncachedElement  *time.Duration              `toml:"uncached_element" range:"0s to 1s" about:"CPU time per collection element after the first 16,384, when elements no longer fit in the CPU cache"`
-	Evict            *time.Duration              `toml:"evict" range:"0s to 1h" about:"CPU time to evict a key"`
-	Expire           *time.Duration              `toml:"expire" range:"0s to 1h" about:"CPU time to delete an expired key"`
-	Monitor          *time.Duration              `toml:"monitor" range:"0s to 1h" about:"added CPU time per command while a client runs MONITOR"`
-	Parse            *time.Duration              `toml:"parse" range:"0s to 1h" about:"part of a command's CPU time that is spent on parsing, which I/O threads take over from the main thread"`
-	MemoryAccess     *time.Duration              `toml:"memory_access" range:"0s to 1h" about:"part of a command's CPU time per key that is spent waiting for memory, which prefetching avoids"`
-	IOThreadHandoff  *time.Duration              `toml:"io_thread_handoff" range:"0s to 1h" about:"CPU time to hand a connection to an I/O thread or take it back"`
-	IOThreadDispatch *time.Duration              `toml:"io_thread_dispatch" range:"0s to 1h" about:"CPU time to dispatch a connection's read or write to the I/O threads of Redis 6 and 7"`
-	SaveConfig       *sim.Distribution           `toml:"save_config" range:"0s to 1h" about:"time to write nodes.conf to disk; can be a distribution"`
-	SlotScan         *time.Duration              `toml:"slot_scan" range:"0s to 1s" about:"CPU time to scan all hash slots, as CLUSTER SLOTS and similar commands do"`
-	ReplicationFeed  *time.Duration              `toml:"replication_feed" range:"0s to 1h" about:"CPU time to add a write to the replication stream, regardless of the number of replicas"`
-	BusConnect       *time.Duration              `toml:"bus_connect" range:"0s to 1h" about:"CPU time of an attempt to connect to another node"`
-	Accept           *time.Duration              `toml:"accept" range:"0s to 1h" about:"CPU time to accept a connection"`
-	TLSHandshake     *time.Duration              `toml:"tls_handshake" range:"0s to 1h" about:"CPU time of a TLS handshake, regardless of the certificates"`
-	TLSConnection    *time.Duration              `toml:"tls_connection" range:"0s to 1h" about:"CPU time that TLS adds per connection served in a cycle, half for reading and half for writing"`
-	TLSByte          *float64                    `toml:"tls_byte_ns" range:"0 to 1000" about:"CPU nanoseconds to encrypt or decrypt a byte"`
-	DumpElement      *time.Duration              `toml:"dump_element" range:"0s to 1s" about:"CPU time per element for MIGRATE to serialize a large collection"`
-	RestoreElement   *time.Duration              `toml:"restore_element" range:"0s to 1s" about:"CPU time per element for RESTORE to load a large collection"`
-	Distribution     string                      `toml:"distribution" choices:"constant, exponential" about:"distribution of command CPU times; constant by default"`
+	ExtraKey         *time.Duration              `toml:"extra_key" advanced:"true" range:"0s to 1s" about:"CPU time for each key of a command after the first"`
+	PerByte          *float64                    `toml:"per_byte_ns" advanced:"true" range:"0 to 1000" about:"CPU nanoseconds per byte of a value that is read or written"`
+	QueryBufferMove  *float64                    `toml:"query_buffer_move_ns" advanced:"true" range:"0 to 1000000" about:"CPU nanoseconds per byte left in the query buffer after a command, which Redis moved before version 5.0"`
+	Cron             *time.Duration              `toml:"cron" advanced:"true" range:"0s to 240h" upstream:"serverCron" about:"CPU time of each run of the node's periodic tasks"`
+	CronPerNode      *time.Duration              `toml:"cron_per_node" advanced:"true" range:"0s to 1h" upstream:"clusterCron" about:"CPU time that the periodic tasks spend checking each other node"`
+	BusMessage       *time.Duration              `toml:"bus_message" advanced:"true" range:"0s to 1h" about:"CPU time to send or receive a cluster bus packet"`
+	GossipEntry      *time.Duration              `toml:"gossip_entry" advanced:"true" range:"0s to 1s" about:"CPU time per gossip entry in a cluster bus packet"`
+	PublishSend      *time.Duration              `toml:"publish_send" advanced:"true" range:"0s to 1h" about:"CPU time to forward a published message to one other node"`
+	PublishReceive   *time.Duration              `toml:"publish_receive" advanced:"true" range:"0s to 1h" about:"CPU time to receive a message that was published on another node"`
+	PublishDeliver   *time.Duration              `toml:"publish_deliver" advanced:"true" range:"0s to 1h" about:"CPU time to add a published message to one subscriber's output buffer, excluding the write"`
+	Element          *time.Duration              `toml:"element" advanced:"true" range:"0s to 1s" about:"CPU time to read or free one element of a collection"`
+	UncachedElement  *time.Duration              `toml:"uncached_element" advanced:"true" range:"0s to 1s" about:"CPU time per collection element after the first 16,384, when elements no longer fit in the CPU cache"`
+	Evict            *time.Duration              `toml:"evict" advanced:"true" range:"0s to 1h" about:"CPU time to evict a key"`
+	Expire           *time.Duration              `toml:"expire" advanced:"true" range:"0s to 1h" about:"CPU time to delete an expired key"`
+	Monitor          *time.Duration              `toml:"monitor" advanced:"true" range:"0s to 1h" about:"added CPU time per command while a client runs MONITOR"`
+	Parse            *time.Duration              `toml:"parse" advanced:"true" range:"0s to 1h" about:"part of a command's CPU time that is spent on parsing, which I/O threads take over from the main thread"`
+	MemoryAccess     *time.Duration              `toml:"memory_access" advanced:"true" range:"0s to 1h" about:"part of a command's CPU time per key that is spent waiting for memory, which prefetching avoids"`
+	IOThreadHandoff  *time.Duration              `toml:"io_thread_handoff" advanced:"true" range:"0s to 1h" about:"CPU time to hand a connection to an I/O thread or take it back"`
+	IOThreadDispatch *time.Duration              `toml:"io_thread_dispatch" advanced:"true" range:"0s to 1h" about:"CPU time to dispatch a connection's read or write to the I/O threads of Redis 6 and 7"`
+	SaveConfig       *sim.Distribution           `toml:"save_config" advanced:"true" range:"0s to 1h" about:"time to write nodes.conf to disk; can be a distribution"`
+	SlotScan         *time.Duration              `toml:"slot_scan" advanced:"true" range:"0s to 1s" about:"CPU time to scan all hash slots, as CLUSTER SLOTS and similar commands do"`
+	ReplicationFeed  *time.Duration              `toml:"replication_feed" advanced:"true" range:"0s to 1h" about:"CPU time to add a write to the replication stream, regardless of the number of replicas"`
+	BusConnect       *time.Duration              `toml:"bus_connect" advanced:"true" range:"0s to 1h" about:"CPU time of an attempt to connect to another node"`
+	Accept           *time.Duration              `toml:"accept" advanced:"true" range:"0s to 1h" about:"CPU time to accept a connection"`
+	TLSHandshake     *time.Duration              `toml:"tls_handshake" advanced:"true" range:"0s to 1h" about:"CPU time of a TLS handshake, regardless of the certificates"`
+	TLSConnection    *time.Duration              `toml:"tls_connection" advanced:"true" range:"0s to 1h" about:"CPU time that TLS adds per connection served in a cycle, half for reading and half for writing"`
+	TLSByte          *float64                    `toml:"tls_byte_ns" advanced:"true" range:"0 to 1000" about:"CPU nanoseconds to encrypt or decrypt a byte"`
+	DumpElement      *time.Duration              `toml:"dump_element" advanced:"true" range:"0s to 1s" about:"CPU time per element for MIGRATE to serialize a large collection"`
+	RestoreElement   *time.Duration              `toml:"restore_element" advanced:"true" range:"0s to 1s" about:"CPU time per element for RESTORE to load a large collection"`
+	Distribution     string                      `toml:"distribution" advanced:"true" choices:"constant, exponential" about:"distribution of command CPU times; constant by default"`
 
-	PauseRate  *float64          `toml:"pause_rate" unit:"/s" range:"0 or 0.001/s to 10000/s" also:"noise, jitter, variability" about:"how often the machine pauses a node's main thread, such as \"5/s\"; 0 means never"`
-	PauseTime  *sim.Distribution `toml:"pause_time" range:"0s to 1h" about:"length of each such pause; can be a distribution"`
-	SlowShare  *float64          `toml:"slow_share" unit:"share" range:"0 or 0.001 to 0.99" about:"fraction of the time in which a node's core is slow, as when another tenant shares it; 0 by default"`
-	SlowFactor *float64          `toml:"slow_factor" range:"1 to 100" about:"how many times as long the main thread's work takes while the core is slow; 1.5 by default"`
-	SlowTime   *time.Duration    `toml:"slow_time" range:"1ms to 1h" about:"mean length of a period in which the core is slow; 1s by default"`
+	PauseRate  *float64          `toml:"pause_rate" advanced:"true" unit:"/s" range:"0 or 0.001/s to 10000/s" also:"noise, jitter, variability" about:"how often the machine pauses a node's main thread, such as \"5/s\"; 0 means never"`
+	PauseTime  *sim.Distribution `toml:"pause_time" advanced:"true" range:"0s to 1h" about:"length of each such pause; can be a distribution"`
+	SlowShare  *float64          `toml:"slow_share" advanced:"true" unit:"share" range:"0 or 0.001 to 0.99" about:"fraction of the time in which a node's core is slow, as when another tenant shares it; 0 by default"`
+	SlowFactor *float64          `toml:"slow_factor" advanced:"true" range:"1 to 100" about:"how many times as long the main thread's work takes while the core is slow; 1.5 by default"`
+	SlowTime   *time.Duration    `toml:"slow_time" advanced:"true" range:"1ms to 1h" about:"mean length of a period in which the core is slow; 1s by default"`
 
 	slowdown float64 // factor by which SlowDown has divided Speed, or 0
 }

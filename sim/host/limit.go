@@ -23,7 +23,7 @@ const MinQuota = time.Millisecond
 // A Limit is a CFS bandwidth limit on all threads and child processes of a node,
 // which is how Kubernetes and Docker enforce CPU limits.
 type Limit struct {
-	CPULimit  float64       `toml:"cpu_limit" takes:"hardware" fixed:"by price" common:"true" unit:"cores" range:"0 or 0.001 to 1024" also:"cpu_quota, limits" upstream:"resources.limits.cpu" about:"CPU limit of the node's container in cores, such as \"500m\" or 2, enforced as a CFS quota; 0 means no limit"`
+	CPULimit  float64       `toml:"cpu_limit" takes:"hardware" fixed:"by price" unit:"cores" range:"0 or 0.001 to 1024" also:"cpu_quota, limits" upstream:"resources.limits.cpu" about:"CPU limit of the node's container in cores, such as \"500m\" or 2, enforced as a CFS quota; 0 means no limit"`
 	CPUPeriod time.Duration `toml:"cpu_period" default:"100ms" range:"1ms to 1s" bare:"us" upstream:"cpu.cfs_period_us" about:"how often the quota of cpu_limit is refilled"`
 	CPUBurst  time.Duration `toml:"cpu_burst" bare:"us" upstream:"cpu.cfs_burst_us" about:"unused CPU time that may carry over to later periods, at most one period's quota"`
 }

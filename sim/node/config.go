@@ -21,10 +21,10 @@ import (
 type Config struct {
 	Costs              cost.Spec        `toml:"costs" takes:"environment" about:"CPU cost model: a profile name, or a table of the settings below"`
 	ReplicationLag     sim.Distribution `toml:"replication_lag" takes:"environment" about:"replication delay in addition to the network latency; can be a distribution"`
-	MaxWritePerCycle   int64            `toml:"max_write_per_cycle" default:"64KiB" unit:"bytes" upstream:"NET_MAX_WRITES_PER_EVENT" about:"maximum bytes written to one connection per event loop cycle; 0 means no limit"`
+	MaxWritePerCycle   int64            `toml:"max_write_per_cycle" advanced:"true" default:"64KiB" unit:"bytes" upstream:"NET_MAX_WRITES_PER_EVENT" about:"maximum bytes written to one connection per event loop cycle; 0 means no limit"`
 	Maxclients         int              `toml:"maxclients" range:"0 to 1000000" directive:"maxclients" about:"client connection limit; 0 means 10000, but open-loop load without client.connections then waits instead of failing"`
-	MaxConnsPerCycle   int              `toml:"max_connections_per_cycle" range:"0 to 1000000" about:"maximum connections served per event loop cycle; 0 means the size of the event loop's table, maxclients + 128"`
-	IOThreads          int              `toml:"io_threads" common:"true" default:"1" range:"1 to 256" also:"threads" directive:"io-threads" about:"number of I/O threads, including the main thread; since Redis 6.0"`
+	MaxConnsPerCycle   int              `toml:"max_connections_per_cycle" advanced:"true" range:"0 to 1000000" about:"maximum connections served per event loop cycle; 0 means the size of the event loop's table, maxclients + 128"`
+	IOThreads          int              `toml:"io_threads" default:"1" range:"1 to 256" also:"threads" directive:"io-threads" about:"number of I/O threads, including the main thread; since Redis 6.0"`
 	IOThreadsDoReads   bool             `toml:"io_threads_do_reads" directive:"io-threads-do-reads" about:"Redis 6 and 7: use I/O threads for reads as well as writes"`
 	PrefetchBatchMax   int              `toml:"prefetch_batch_max_size" default:"16" range:"0 to 128" directive:"prefetch-batch-max-size" about:"maximum keys prefetched together; needs I/O threads on Redis 8.2 and Valkey 8, or a later version"`
 	TLS                bool             `toml:"tls" also:"ssl, encryption" upstream:"tls-port, tls-replication, tls-cluster" about:"use TLS for clients, replication and the cluster bus"`
@@ -55,9 +55,9 @@ type Replication struct {
 
 	ForkStall    sim.Distribution `toml:"fork_stall" takes:"environment" range:"0s to 240h" about:"how long a fork blocks the node; 0 derives it from fork_per_gib; can be a distribution"`
 	ForkPerGiB   sim.Distribution `toml:"fork_per_gib" takes:"environment" default:"10ms" range:"0s to 1h" about:"how long a fork blocks the node per GiB of data; can be a distribution"`
-	SnapshotRate int64            `toml:"snapshot_rate" takes:"environment" default:"200MiB/s" unit:"bytes/s" about:"rate at which a snapshot is written; 0 means no limit"`
-	LoadRate     int64            `toml:"load_rate" takes:"environment" default:"250MiB/s" unit:"bytes/s" about:"rate at which a replica loads a snapshot; 0 means no limit"`
-	FlushRate    int64            `toml:"flush_rate" takes:"environment" default:"2GiB/s" unit:"bytes/s" about:"rate at which a node frees its data for FLUSHALL or before loading a snapshot, in addition to a CPU time per key; 0 means no limit"`
+	SnapshotRate int64            `toml:"snapshot_rate" advanced:"true" takes:"environment" default:"200MiB/s" unit:"bytes/s" about:"rate at which a snapshot is written; 0 means no limit"`
+	LoadRate     int64            `toml:"load_rate" advanced:"true" takes:"environment" default:"250MiB/s" unit:"bytes/s" about:"rate at which a replica loads a snapshot; 0 means no limit"`
+	FlushRate    int64            `toml:"flush_rate" advanced:"true" takes:"environment" default:"2GiB/s" unit:"bytes/s" about:"rate at which a node frees its data for FLUSHALL or before loading a snapshot, in addition to a CPU time per key; 0 means no limit"`
 
 	migration.AtomicConfig
 }
@@ -76,7 +76,7 @@ type PubSubLimit = pubsub.Limit
 // Persistence holds the settings for RDB snapshots and the append-only file.
 type Persistence struct {
 	Save              string           `toml:"save" also:"rdb, bgsave" directive:"save" about:"snapshots: a rule as seconds and changes, such as \"60 10000\"; the previous snapshot is at a random time before the run"`
-	AppendOnly        bool             `toml:"appendonly" common:"true" also:"aof" directive:"appendonly" about:"log writes to the append-only file (AOF) before replying"`
+	AppendOnly        bool             `toml:"appendonly" also:"aof" directive:"appendonly" about:"log writes to the append-only file (AOF) before replying"`
 	AppendFsync       string           `toml:"appendfsync" default:"everysec" choices:"always, everysec, no" directive:"appendfsync" about:"when the AOF is synced to disk: before each reply, every second in the background, or when the kernel decides"`
 	NoFsyncOnRewrite  bool             `toml:"no_appendfsync_on_rewrite" directive:"no-appendfsync-on-rewrite" about:"do not sync the AOF while a snapshot is being written"`
 	RewritePercentage int              `toml:"auto_aof_rewrite_percentage" default:"100" range:"0 to 1000000" directive:"auto-aof-rewrite-percentage" about:"percentage of AOF growth that triggers a rewrite; 0 disables automatic rewrites"`

@@ -11,6 +11,8 @@
 //	list     "simulate list" topic that provides the valid values
 //	also     synonyms, used to suggest the setting for an unknown name
 //	common   "true" if most users need the setting, so that short lists include it
+//	advanced "true" for a constant of the model, a quirk of a client library or a record that a command writes.
+//	         It is listed apart, and the compatibility promise does not cover it
 //	takes    what it takes to change the setting: a value of result.Means. A setting without
 //	         this tag inherits it from its table, except that "hardware" must be its own. A
 //	         hardware setting is a size, a speed or a latency, and 0 means no limit
