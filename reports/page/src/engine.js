@@ -11,10 +11,16 @@ let compiled;
 /** Reports whether this page includes the engine. */
 export const hasEngine = () => byId("worker").textContent !== "";
 
+/** Returns the encoded engine. On the site, pages share one file, whose name changes with its contents. */
+async function loadEngine() {
+  await documentParsed;
+  const { dataset, textContent } = byId("engine");
+  return dataset.src ? (await fetch(dataset.src, { cache: "force-cache" })).text() : textContent;
+}
+
 /** Compiles the engine and returns a function that starts a worker running it. */
 async function compile() {
-  await documentParsed;
-  const wasm = gunzip(decodeAscii85(byId("engine").textContent), "application/wasm");
+  const wasm = gunzip(decodeAscii85(await loadEngine()), "application/wasm");
   const module = await WebAssembly.compileStreaming(wasm);
   const scriptURL = URL.createObjectURL(new Blob([byId("worker").textContent]));
   return () => {
