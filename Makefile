@@ -18,7 +18,7 @@ FUZZTIME ?= 5m
 # The profile for optimized builds, or "off". It is not named default.pgo, which would slow down every first build.
 export PGO ?= cmd/simulate/release.pgo
 
-.PHONY: help build build-pgo test test-slow race fmt lint cross-check cross-build vulncheck generate scenarios site validate conform swarm scoreboard realbench advice-check import-check release-check java-check client-check review-check review-accuracy determinism page-test fuzz bench pgo snapshot slurm-check e2e module-path
+.PHONY: help build build-pgo test test-slow race fmt lint cross-check cross-build vulncheck generate scenarios site site-test validate conform swarm scoreboard realbench advice-check import-check release-check java-check client-check review-check review-accuracy determinism page-test fuzz bench pgo snapshot slurm-check e2e module-path
 
 help: ## List the targets
 	@sed -nE 's/^([a-z0-9-]+):.*## /\1\t/p' Makefile | expand -t 17
@@ -69,9 +69,16 @@ generate: ## Update the page bundle, the generated docs and the golden files
 scenarios: build ## Check the thresholds of every shipped scenario
 	.ci/run-scenarios ./simulate
 
-site: build ## Build a static web site with the lessons and the examples' interactive reports in out/site
+site: build bin/zensical ## Build the web site in out/site (needs Python 3.11), or only some reports, as in: make site EXAMPLES=hot-counter
 	rm -rf out/site
-	$(call dev,site) -out out/site
+	$(call dev,site) -zensical bin/zensical/bin/zensical -out out/site $(EXAMPLES)
+
+bin/zensical: dev/site/requirements.txt
+	python3 -m venv --clear $@
+	$@/bin/pip install --quiet --disable-pip-version-check --no-compile --requirement $< || { rm -rf $@; exit 1; }
+
+site-test: site ## Test the web site (needs Node and Chromium); HOTSLOT_ALL_PAGES=1 checks the accessibility of every page
+	cd reports/page && npm ci --no-audit --no-fund && npm run test:site
 
 validate: ## Compare the simulator with measurements of real servers, as in: make validate FLAGS='-out out/validation'
 	$(call dev,validate) $(FLAGS)

@@ -1,144 +1,130 @@
-// Site builds a static web site with the lessons and an interactive report of each example.
+// Site builds the project's web site: a front page, the documentation, the lessons and an interactive report of
+// each example.
 //
-//	site [-simulate PROGRAM] [-out DIR] [-lessons DIR] [SCENARIO...]
+//	site [-simulate PROGRAM] [-zensical PROGRAM] [-out DIR] [EXAMPLE...]
 //
-// Run it in the root of the repository, as "make site" does. Without arguments, it uses the examples of the
-// gallery. The simulate command writes the lessons and the reports, and site adds a landing page and links back to
-// it. All links are relative, so the site works at any path of any web server, and without one.
+// Run it in the root of the repository, as "make site" does. Without arguments, it includes the reports of all
+// examples. It only collects files: Zensical renders the Markdown and builds the search index, and the simulate
+// command writes the lessons and the reports. All links are relative, so the site works at any path of a web server.
 package main
 
 import (
-	"bytes"
-	_ "embed"
+	"errors"
 	"flag"
 	"fmt"
-	"html/template"
 	"log"
 	"os"
 	"os/exec"
 	"path/filepath"
-	"strings"
+	"regexp"
 
-	"hotslot/result"
+	"github.com/BurntSushi/toml"
+
 	"hotslot/scenarios"
 )
 
 var (
-	simulate = flag.String("simulate", "./simulate", "run this `program`")
-	out      = flag.String("out", "out/site", "write the site to this `directory`")
-	lessons  = flag.String("lessons", "scenarios/lessons", "read the lessons from this `directory`")
+	simulate = flag.String("simulate", "./simulate", "run this `program` for the lessons and the reports")
+	zensical = flag.String("zensical", "zensical", "run this `program` to render the site")
+	out      = flag.String("out", "out/site", "write the site to this `directory`, which must not exist")
 )
 
-//go:embed index.html
-var landingPage string
+// home is the directory with the front page, the theme and the configuration.
+const home = "dev/site"
 
-// assets maps the files that the landing page refers to, to their sources.
-var assets = map[string]string{
-	"page.css":   "reports/page/bundle/page.css",
-	"lesson.png": "docs/images/lesson.png",
-}
-
-// An example is a scenario as the landing page shows it. Its report is NAME.html.
-type example struct {
-	result.Scenario
-	Name string
-}
+// A site maps the path of each of Zensical's input files to its contents.
+type site map[string]string
 
 func main() {
 	log.SetFlags(0)
 	log.SetPrefix("site: ")
 	flag.Parse()
-	names := flag.Args()
-	if len(names) == 0 {
-		names = scenarios.Examples()
+	examples := flag.Args()
+	if len(examples) == 0 {
+		examples = scenarios.Examples()
 	}
-	if err := build(names); err != nil {
+	if err := build(examples); err != nil {
 		log.Fatal(err)
 	}
-	log.Printf("wrote %s", filepath.Join(*out, "index.html"))
+	log.Printf("to see the site, run: python3 -m http.server -d %s", *out)
 }
 
-func build(names []string) error {
+func build(examples []string) error {
 	scratch, err := os.MkdirTemp("", "hotslot-site-")
 	if err != nil {
 		return err
 	}
 	defer os.RemoveAll(scratch)
 
-	if err := run("learn", *lessons, "--out", scratch); err != nil {
+	s := site{}
+	if err := s.addDocs(os.DirFS(".")); err != nil {
 		return err
 	}
-	if err := addPage("learn.html", filepath.Join(scratch, "index.html")); err != nil {
+	if err := s.addInteractivePages(examples, filepath.Join(scratch, "runs")); err != nil {
 		return err
 	}
-	var examples []example
-	for _, name := range names {
-		e, err := addExample(name, scratch)
-		if err != nil {
-			return err
-		}
-		examples = append(examples, e)
-	}
-	for name, source := range assets {
-		data, err := os.ReadFile(source)
-		if err != nil {
-			return err
-		}
-		if err := write(name, data); err != nil {
-			return err
-		}
-	}
-	var index bytes.Buffer
-	if err := template.Must(template.New("").Parse(landingPage)).Execute(&index, examples); err != nil {
-		return err
-	}
-	return write("index.html", index.Bytes())
-}
-
-// addExample runs a scenario, given by its name or its path, and adds its report to the site.
-func addExample(scenario, scratch string) (example, error) {
-	name := strings.TrimSuffix(filepath.Base(scenario), ".toml")
-	dir := filepath.Join(scratch, name)
-	if err := run("run", scenario, "--interactive", "--out", dir); err != nil {
-		return example{}, err
-	}
-	saved, err := os.ReadFile(filepath.Join(dir, "result.json"))
+	s["hotslot.tar.gz"], err = run("git", "archive", "--format=tar.gz", "--prefix=hotslot/", "HEAD")
 	if err != nil {
-		return example{}, err
+		return err
 	}
-	r, err := result.Read(bytes.NewReader(saved))
+
+	project := filepath.Join(scratch, "project")
+	if err := s.writeProject(project); err != nil {
+		return err
+	}
+	if _, err := run(*zensical, "build", "--strict", "-f", filepath.Join(project, "zensical.toml")); err != nil {
+		return err
+	}
+	if err := os.CopyFS(*out, os.DirFS(filepath.Join(project, "site"))); err != nil {
+		return err
+	}
+	return os.Remove(filepath.Join(*out, "404.html")) // It works only at the root of a server.
+}
+
+// writeProject writes a Zensical project to dir.
+func (s site) writeProject(dir string) error {
+	config, err := s.config()
 	if err != nil {
-		return example{}, err
-	}
-	return example{r.Scenario, name}, addPage(name+".html", filepath.Join(dir, "report.html"))
-}
-
-// run runs the simulate command, and shows its output only if it fails.
-func run(args ...string) error {
-	log.Println("simulate", args[0], args[1])
-	if output, err := exec.Command(*simulate, args...).CombinedOutput(); err != nil {
-		return fmt.Errorf("%w\n%s", err, output)
-	}
-	return nil
-}
-
-// addPage copies a page of package reports/page to the site, and adds a link to the landing page to its toolbars.
-// It fails if the page lacks the engine, about which the simulate command only warns.
-func addPage(name, source string) error {
-	const toolbar, emptyEngine = `<p class="toolbar">`, `id="engine"></script>`
-	page, err := os.ReadFile(source)
-	switch {
-	case err != nil:
-		return err
-	case bytes.Contains(page, []byte(emptyEngine)):
-		return fmt.Errorf("%s has no engine. To see why, run 'simulate learn'", name)
-	}
-	return write(name, bytes.ReplaceAll(page, []byte(toolbar), []byte(toolbar+`<a href="index.html">Home</a>`)))
-}
-
-func write(name string, data []byte) error {
-	if err := os.MkdirAll(*out, 0o777); err != nil {
 		return err
 	}
-	return os.WriteFile(filepath.Join(*out, name), data, 0o666)
+	err = errors.Join(
+		writeFile(filepath.Join(dir, "zensical.toml"), string(config)),
+		os.CopyFS(filepath.Join(dir, "theme"), os.DirFS(filepath.Join(home, "theme"))),
+	)
+	for name, contents := range s {
+		err = errors.Join(err, writeFile(filepath.Join(dir, "docs", name), contents))
+	}
+	return err
+}
+
+// config returns zensical.toml, completed with the navigation and the latest version in the changelog.
+func (s site) config() ([]byte, error) {
+	var config map[string]map[string]any
+	if _, err := toml.DecodeFile(filepath.Join(home, "zensical.toml"), &config); err != nil {
+		return nil, err
+	}
+	version := regexp.MustCompile(`(?m)^## (\d\S+)`).FindStringSubmatch(s["CHANGELOG.md"])
+	if version == nil {
+		return nil, errors.New("CHANGELOG.md has no heading with a version")
+	}
+	config["project"]["extra"] = map[string]any{"release": version[1]}
+	config["project"]["nav"] = s.navigation()
+	return toml.Marshal(config)
+}
+
+// run runs a program and returns its output. It shows the program's messages only if it fails.
+func run(program string, args ...string) (string, error) {
+	log.Println(filepath.Base(program), args[0], args[1])
+	output, err := exec.Command(program, args...).Output()
+	if exit, ok := errors.AsType[*exec.ExitError](err); ok {
+		return "", fmt.Errorf("%w\n%s%s", err, output, exit.Stderr)
+	}
+	return string(output), err
+}
+
+func writeFile(path, contents string) error {
+	if err := os.MkdirAll(filepath.Dir(path), 0o777); err != nil {
+		return err
+	}
+	return os.WriteFile(path, []byte(contents), 0o666)
 }

@@ -7,7 +7,7 @@ import { after, afterEach, before, test } from "node:test";
 import { fileURLToPath, pathToFileURL } from "node:url";
 import { gunzipSync } from "node:zlib";
 import axeCore from "axe-core";
-import { chromium } from "playwright-core";
+import { accessibilityViolations, launchChromium } from "./chromium.js";
 import { ClusterDriver, recordExchanges, stepAt, WALKTHROUGHS } from "./cluster.js";
 import { checkLayout, completeLesson, timeControls } from "./lessons.js";
 import { ANSWERS, answer } from "./tasks.js";
@@ -38,17 +38,6 @@ const FIRST_CHART = "#charts > :first-child";
 let browser;
 const browserErrors = [];
 
-function findChromium() {
-  // The headless shell comes first. A full browser spends seconds on the user interface of each new window.
-  const names = ["chromium-headless-shell", "chromium", "chromium-browser", "google-chrome", "chrome.exe"];
-  const candidates = names.flatMap((name) =>
-    process.env.PATH.split(path.delimiter).map((dir) => path.join(dir, name)),
-  );
-  const executable = process.env.CHROMIUM ?? candidates.find(existsSync);
-  assert.ok(executable, "Chromium is not in PATH. Install it, or set CHROMIUM to its executable.");
-  return executable;
-}
-
 /** Runs a command in the repository and returns its output. Failed or inconclusive thresholds are not errors. */
 function run(command, args) {
   const { status, stdout, stderr, error } = spawnSync(command, args, {
@@ -74,15 +63,6 @@ const contentOf = (html) =>
 const waitUntilReady = (page) => page.locator("html[data-ready]").waitFor();
 const waitForText = (page, selector, hasText) => page.locator(selector, { hasText }).first().waitFor();
 const control = (page, hasText) => page.locator(".control", { hasText });
-
-/** Runs axe, which must have been added to the page, on the elements that match selector. */
-async function accessibilityViolations(page, selector = "html") {
-  const { violations } = await page.evaluate(
-    (s) => window.axe.run(s, { resultTypes: ["violations"] }),
-    selector,
-  );
-  return violations.map(({ id, nodes: [node] }) => `${id} at ${node.target}: ${node.failureSummary}`);
-}
 
 /** Lists the chart labels in an element that overlap each other or leave the window. It runs in the page. */
 async function findMisplacedLabels(element) {
@@ -145,12 +125,7 @@ async function cpuClock(page) {
 before(async () => {
   if (!process.env.SIMULATE)
     execFileSync("go", ["build", "-o", simulate, "./cmd/simulate"], { cwd: repository });
-  browser = await chromium.launch({
-    executablePath: findChromium(),
-    // Each page compiles the engine anew, and optimizing it would take longer than the page's simulations.
-    args: ["--disable-gpu", "--js-flags=--liftoff-only"],
-    timeout: 120_000,
-  });
+  browser = await launchChromium();
 });
 
 afterEach(async () => {

@@ -1,0 +1,128 @@
+package main
+
+import (
+	"errors"
+	"fmt"
+	"io/fs"
+	"path"
+	"regexp"
+	"slices"
+	"strings"
+)
+
+const (
+	frontPage = "index.md"
+	docsIndex = "docs/README.md"
+	gallery   = "docs/gallery.md"
+	review    = "docs/examples/capacity-review/review.md"
+)
+
+// link matches a Markdown link to a file, with its text, its path and its fragment.
+var link = regexp.MustCompile(`\[([^\]]*)\]\(([^)#:]+)(#[^)]*)?\)`)
+
+// addDocs adds the front page, and all files of the repository that can be reached from it by links.
+// Files keep their paths, so the Markdown has the same links in the repository and on the site.
+func (s site) addDocs(repository fs.FS) error {
+	front, err := fs.ReadFile(repository, path.Join(home, frontPage))
+	if err != nil {
+		return err
+	}
+	s[frontPage] = string(front)
+	// The front page and the footer link to these files, or to files that the index leads to.
+	for _, name := range []string{
+		docsIndex, "CHANGELOG.md", "LICENSE", "docs/images/hot-counter-throughput.svg", "docs/images/hot-counter-p99.svg",
+	} {
+		if _, err := s.addFile(repository, name); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// addFile adds a file of the repository, and returns its path on the site. A text file that is not Markdown
+// becomes a page that shows it. The path is empty for a directory, which the site cannot show.
+func (s site) addFile(repository fs.FS, name string) (string, error) {
+	if name == "README.md" {
+		return frontPage, nil
+	}
+	if info, err := fs.Stat(repository, name); err != nil || info.IsDir() {
+		return "", err
+	}
+	extension := path.Ext(name)
+	isLessonSource := strings.HasPrefix(name, "scenarios/lessons/")
+	isListing := isLessonSource || !slices.Contains([]string{".md", ".png", ".svg"}, extension)
+	page := name
+	if isListing {
+		page = strings.TrimPrefix(strings.ReplaceAll(name, "/.", "/"), ".") + ".md" // Zensical skips hidden files.
+	}
+	if _, ok := s[page]; ok {
+		return page, nil
+	}
+
+	data, err := fs.ReadFile(repository, name)
+	if err != nil {
+		return "", err
+	}
+	s[page] = string(data)
+	switch {
+	case isListing:
+		s[page] = fmt.Sprintf("# %s\n\n````%s\n%s\n````\n", name, strings.TrimPrefix(extension, "."), data)
+	case extension == ".md":
+		err = s.followLinks(repository, page)
+	default:
+		return page, nil
+	}
+	if isListing || !strings.HasPrefix(name, "docs/") {
+		s[page] = "---\nsearch:\n  exclude: true\n---\n" + s[page]
+	}
+	return page, err
+}
+
+// followLinks adds the files that a page links to, and points its links to their pages.
+func (s site) followLinks(repository fs.FS, page string) error {
+	var errs error
+	root := strings.Repeat("../", strings.Count(page, "/"))
+	s[page] = link.ReplaceAllStringFunc(s[page], func(match string) string {
+		parts := link.FindStringSubmatch(match)
+		text, file, fragment := parts[1], parts[2], parts[3]
+		target, err := s.addFile(repository, path.Join(path.Dir(page), file))
+		if err != nil {
+			errs = errors.Join(errs, fmt.Errorf("%s: %w", page, err))
+		}
+		if target == "" {
+			return text
+		}
+		return fmt.Sprintf("[%s](%s%s%s)", text, root, target, fragment)
+	})
+	return errs
+}
+
+// An entry of the navigation maps a title to a path or to more entries.
+type entry map[string]any
+
+// navigation returns the site's tabs. The tab of the documentation has a section for each heading of its index,
+// with the pages that are first linked to under that heading.
+func (s site) navigation() []entry {
+	sections := []entry{{"Overview": docsIndex}}
+	isListed := map[string]bool{gallery: true, review: true}
+	for _, section := range strings.Split(s[docsIndex], "\n## ")[1:] {
+		var pages []entry
+		for _, parts := range link.FindAllStringSubmatch(section, -1) {
+			page := path.Join(path.Dir(docsIndex), parts[2])
+			if strings.HasPrefix(page, "docs/") && !isListed[page] {
+				isListed[page] = true
+				pages = append(pages, entry{strings.TrimPrefix(firstLine(s[page]), "# "): page})
+			}
+		}
+		sections = append(sections, entry{firstLine(section): pages})
+	}
+	return []entry{
+		{"Home": frontPage}, {"Docs": sections}, {"Examples": gallery}, {"Example review": review},
+		{"Lessons": lessonsPage},
+	}
+}
+
+func firstLine(text string) string {
+	line, _, _ := strings.Cut(text, "\n")
+	return line
+}

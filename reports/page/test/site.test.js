@@ -1,0 +1,177 @@
+import assert from "node:assert/strict";
+import { once } from "node:events";
+import { existsSync, readdirSync, readFileSync } from "node:fs";
+import { createServer } from "node:http";
+import path from "node:path";
+import { after, afterEach, before, test } from "node:test";
+import { fileURLToPath } from "node:url";
+import axeCore from "axe-core";
+import { accessibilityViolations, launchChromium } from "./chromium.js";
+
+// These tests use the output of "make site" in Chromium, served from a subdirectory. Run them with "make site-test".
+
+const directory = fileURLToPath(new URL("../../../out/site", import.meta.url));
+const PREFIX = "/some/where/";
+const TYPES = {
+  ".css": "text/css",
+  ".html": "text/html",
+  ".js": "text/javascript",
+  ".json": "application/json",
+  ".svg": "image/svg+xml",
+};
+const LAPTOP = { viewport: { width: 1366, height: 768 } };
+const DARK_PHONE = { viewport: { width: 360, height: 740 }, colorScheme: "dark" };
+
+const ALL_PAGES = readdirSync(directory, { recursive: true }).filter((name) => name.endsWith(".html"));
+// Axe takes seconds for each page, so it checks one of each kind unless HOTSLOT_ALL_PAGES is set.
+const SAMPLE_PAGES = [
+  "index.html",
+  "docs/gallery.html",
+  "docs/guides/hot-slot.html",
+  "docs/examples/capacity-review/review.html",
+  "scenarios/hot-counter.toml.html",
+  "hot-counter.html",
+];
+
+/** Returns the file that the server sends for a path, or undefined if there is none. */
+function fileAt(pathname) {
+  const file = path.join(
+    directory,
+    pathname.slice(PREFIX.length),
+    pathname.endsWith("/") ? "index.html" : "",
+  );
+  return pathname.startsWith(PREFIX) && existsSync(file) ? file : undefined;
+}
+
+const requestedPaths = [];
+const server = createServer((request, response) => {
+  const { pathname } = new URL(request.url, root);
+  const file = fileAt(pathname);
+  requestedPaths.push(pathname);
+  response.writeHead(file ? 200 : 404, { "content-type": TYPES[path.extname(file ?? "")] ?? "text/plain" });
+  response.end(file && readFileSync(file));
+});
+
+let browser;
+let root;
+const browserErrors = [];
+
+before(async () => {
+  await once(server.listen(0, "127.0.0.1"), "listening");
+  root = `http://127.0.0.1:${server.address().port}${PREFIX}`;
+  browser = await launchChromium();
+});
+afterEach(async () => {
+  for (const context of browser.contexts()) await context.close();
+  assert.deepEqual(browserErrors.splice(0), []);
+});
+after(async () => {
+  await browser.close();
+  server.close();
+});
+
+/** Opens the front page. Any script error, missing file or request to another server fails the test. */
+async function open(options) {
+  const page = await (await browser.newContext(options)).newPage();
+  page.setDefaultTimeout(120_000);
+  page.on("pageerror", (error) => browserErrors.push(`${page.url()}: ${error.stack}`));
+  page.on("console", (message) => {
+    if (message.type() === "error") browserErrors.push(`${message.location().url}: ${message.text()}`);
+  });
+  page.on("request", (request) => {
+    const url = request.url();
+    if (url.startsWith("http") && !url.startsWith(root))
+      browserErrors.push(`request outside the site: ${url}`);
+  });
+  await page.goto(root);
+  return page;
+}
+
+async function visit(page, name) {
+  await page.goto(new URL(name, root).href);
+  await page.locator("html.js, html[data-ready]").waitFor();
+}
+
+async function violationsOf(page) {
+  await page.evaluate(axeCore.source);
+  return await accessibilityViolations(page);
+}
+
+test("every page can be reached, and has no broken link or script error", async () => {
+  const page = await open(LAPTOP);
+  const anchors = new Map(); // The anchors of each page that has been visited.
+  const links = new Map([[`${root}index.html`, "the start"]]); // Each address, and a page that links to it.
+  for (const [link, source] of links) {
+    const { origin, pathname, hash } = new URL(link);
+    const file = fileAt(pathname);
+    assert.ok(file, `${source} links to ${link}`);
+    if (!file.endsWith(".html")) continue;
+    if (!anchors.has(file)) {
+      await visit(page, pathname);
+      const names = await page.$$eval("[id], [data-lesson]", (all) =>
+        all.map((e) => e.id || e.dataset.lesson),
+      );
+      anchors.set(file, names);
+      for (const href of await page.$$eval("a[href]", (all) => all.map((a) => a.href))) {
+        // The routes within the lessons have tests of their own.
+        const isRoute = href.startsWith(`${root}learn.html#`) && pathname.endsWith("/learn.html");
+        if (href.startsWith(origin) && !isRoute && !links.has(href)) links.set(href, pathname);
+      }
+    }
+    assert.ok(!hash || anchors.get(file).includes(hash.slice(1)), `${source} links to ${link}`);
+  }
+
+  assert.deepEqual(
+    ALL_PAGES.filter((name) => !anchors.has(path.join(directory, name))),
+    [],
+  );
+});
+
+test("pages are accessible and fit the window, on a laptop and on a phone", async () => {
+  const problems = [];
+  for (const device of [LAPTOP, DARK_PHONE]) {
+    const page = await open(device);
+    for (const name of process.env.HOTSLOT_ALL_PAGES ? ALL_PAGES : SAMPLE_PAGES) {
+      await visit(page, name);
+      const found = await violationsOf(page);
+      if (await page.evaluate(() => document.documentElement.scrollWidth > innerWidth))
+        found.push("too wide");
+      problems.push(...found.map((problem) => `${name} at ${device.viewport.width} px: ${problem}`));
+    }
+  }
+  assert.deepEqual(problems, []);
+});
+
+test("a search for CROSSSLOT leads to the guide on hash tags", async () => {
+  const page = await open(LAPTOP);
+  await page.getByRole("button", { name: "Search" }).click();
+  await page.getByRole("combobox").fill("CROSSSLOT");
+  const firstResult = page.getByRole("option").first();
+  await firstResult.waitFor();
+  // A result is named by its heading alone. Axe wants the name to include the excerpt, which would be read out in full.
+  const violations = (await violationsOf(page)).filter((v) => !v.startsWith("label-content-name-mismatch"));
+  assert.deepEqual(violations, []);
+  await firstResult.click();
+  await page.waitForURL((url) => url.pathname.includes("/docs/"));
+  assert.match(page.url(), /docs\/guides\/hot-slot\.html/);
+});
+
+test("an example and its lesson lead to each other, and share the engine", async () => {
+  const page = await open(LAPTOP);
+  requestedPaths.length = 0;
+  await page.getByRole("link", { name: "Try it in the browser" }).click();
+  await page.locator("html[data-engine=ready]").waitFor();
+
+  await page.getByRole("link", { name: "Lesson", exact: true }).click();
+  await page.locator("html[data-ready] #course").waitFor();
+  await page.locator("[data-lesson=counter] .report").click();
+  await page.locator("#page #headline", { hasText: /\w/ }).waitFor(); // The engine has simulated this report.
+  await page.goBack();
+  await page.getByRole("link", { name: "Explore a larger example" }).click();
+  await page.waitForURL(/hot-counter\.html/);
+  await page.locator("html[data-engine=ready]").waitFor();
+
+  assert.equal(requestedPaths.filter((name) => name.includes("engine")).length, 1);
+  for (const name of ["learn.html", "hot-counter.html"])
+    assert.ok(readFileSync(path.join(directory, name)).length < 1.5e6, `${name} contains the engine`);
+});
