@@ -104,6 +104,8 @@ func TestNotes(t *testing.T) {
 			`without its data.*\[quick-restart] A.*\[empty-replica] D`, "no-failover|promotion", []string{redis7}},
 		"quick restart with an AOF": {"1s kill A, 1.5s restore A",
 			`from disk.*\[quick-restart] A`, "empty-replica", []string{redis7, "node.appendonly=true"}},
+		"replica with nothing to lose": {"1s kill A, 1.1s kill D, 1.2s restore A, 1.3s restore D",
+			"D cannot continue", "empty-replica", []string{redis7}},
 		"restart after a failover": {"1s kill A, 9s restore A", `\[demotion] A`, "empty-replica|quick", nil},
 		"no steady traffic": {"1s isolate A, 9s restore A, 20s send INCR n:1",
 			`A replies MOVED.*D answers`, "recovery|client reload", []string{"workload.n.rate=0/s"}},
@@ -141,6 +143,19 @@ func TestNotes(t *testing.T) {
 				t.Errorf("the notes must match %q and not %q:\n%s", tt.want, tt.not, got)
 			}
 		})
+	}
+}
+
+// A reply that is under way when its sender is killed still arrives, but the node has answered before it died.
+func TestDeadNodeDoesNotAnswer(t *testing.T) {
+	f, actions := mustFigure(t), script("1s send GET {c}:0")
+	messages := play(t, f, Request{Actions: actions}).Messages
+	isReadersReply := func(m figure.Message) bool { return m.Kind == "reply" && m.Label != "" }
+	reply := messages[slices.IndexFunc(messages, isReadersReply)]
+	actions = append(actions, figure.Action{At: (reply.Sent + reply.Arrived) / 2, Do: figure.Kill, On: reply.From})
+	got := transcript(play(t, f, Request{Actions: actions}))
+	if !regexp.MustCompile("B answers.*\n.*B is killed").MatchString(got) {
+		t.Errorf("B must answer before it is killed:\n%s", got)
 	}
 }
 

@@ -25,7 +25,7 @@ const (
 	recovered    = "recovery"           // the client gets its first reply from a promoted replica
 	spared       = "no-failover"        // a primary is reconnected before it is flagged FAIL
 	restarted    = "quick-restart"      // a killed primary is back before it has been replaced
-	emptied      = "empty-replica"      // a replica has copied a primary that has no keys
+	emptied      = "empty-replica"      // a replica has lost its keys by copying a primary that has none
 	noElection   = "no-election"        // a replica may not replace its primary
 	noMajority   = "no-majority"        // a connected primary sees no majority
 	unreplicated = "unreplicated-write" // a primary acknowledges the reader's write while no replica can receive it
@@ -67,6 +67,7 @@ type story struct {
 	outages      []*outage     // by node; nil unless the reader has taken a primary away
 	failedAt     []sim.Time    // by node: when it was last flagged FAIL
 	scheduledAt  []sim.Time    // by node: when it last scheduled an election
+	hadKeys      []bool        // by node: whether it had any when it last asked for a full copy
 	slotMap      []slots.Owner // the client's, as last noted; indexed like run.watched
 	keysOnTarget int           // of the moving slot, as last noted
 	losses       int           // entries of the checker's list that have been noted
@@ -82,7 +83,8 @@ type outage struct {
 
 func (r *run) beginStory() {
 	r.story = story{notes: []figure.Note{}, outages: make([]*outage, len(r.names)),
-		failedAt: make([]sim.Time, len(r.names)), scheduledAt: make([]sim.Time, len(r.names))}
+		failedAt: make([]sim.Time, len(r.names)), scheduledAt: make([]sim.Time, len(r.names)),
+		hadKeys: make([]bool, len(r.names))}
 	for _, entry := range r.watched {
 		r.slotMap = append(r.slotMap, r.Client.OwnerOf(0, entry.First))
 	}
@@ -303,16 +305,23 @@ func (r *run) narrateElection(e wire.Event) {
 			r.labelCause(e.Node, "election", fmt.Sprintf("%v: epoch %d", r.name(e.About), e.C))
 		}
 	case wire.EventFullResync:
+		r.hadKeys[e.Node] = r.hasKeysOf(e.Node, e.About)
 		if len(r.commands) > 0 {
 			r.note("", "%v cannot continue from its own data, and asks %v for a full copy.", e.Node, e.About)
 		}
 	case wire.EventSynced:
-		if r.Nodes[e.Node].DB().CountOwned(r.Nodes[e.Node].GossipState().Table(), e.About) == 0 {
+		if r.hadKeys[e.Node] && !r.hasKeysOf(e.Node, e.About) {
 			r.note(emptied, "%v has replaced its data with a copy of %v's. Now neither has any keys.", e.Node, e.About)
 		}
 	case wire.EventBecameReplica:
 		r.note(demoted, "%v learns that %v has a higher epoch, and becomes its replica.", e.Node, e.About)
 	}
+}
+
+// hasKeysOf reports whether a replica has any keys in the slots of its primary.
+func (r *run) hasKeysOf(replica, primary slots.Owner) bool {
+	n := r.Nodes[replica]
+	return n.DB().CountOwned(n.GossipState().Table(), primary) > 0
 }
 
 // narrateRecovery notes the length of an outage when the client gets its first reply from the promoted replica.

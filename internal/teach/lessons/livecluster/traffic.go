@@ -131,7 +131,7 @@ func (r *run) describeReply(shown *figure.Message, m *wire.Message) {
 	}
 	if m.ID.Workload() == readerWorkload {
 		shown.Label = label
-		r.narrateReply(arrive, m)
+		r.narrateReply(sim.Time(shown.Sent), m) // The node may be dead by the time that its reply arrives.
 	}
 }
 
