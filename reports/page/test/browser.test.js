@@ -908,6 +908,18 @@ test("a cluster figure shows one node's view, steps through events, and demonstr
   assert.match(await cluster.verdict(), /^Solved\./);
 });
 
+test("the next event is not taken from a run that the reader has just replaced", async () => {
+  const page = await openClusterLesson("failover");
+  const cluster = new ClusterDriver(page, "failover/election");
+  const time = await cluster.figure.evaluate((figure) => {
+    const buttons = [...figure.querySelectorAll("button")];
+    // The engine cannot answer between these two clicks.
+    for (const label of ["Show me", "›"]) buttons.find(({ textContent }) => textContent === label).click();
+    return figure.querySelector(".time").textContent;
+  });
+  assert.equal(time, "0.0 s");
+});
+
 test("the playground replays the reader's actions with another node timeout, and so does its link", async () => {
   const page = await openClusterLesson("playground");
   const cluster = new ClusterDriver(page, "playground/");
@@ -984,6 +996,8 @@ test("the reader can fix hot slots by adding a primary and moving them", async (
   ];
   assert.ok(Math.abs(large.height / small.height - 140 / 50) < 0.15);
 
+  await first.getByRole("button", { name: "Rebalance" }).click();
+  assert.match(await first.innerText(), /No rebalancing needed/);
   await first.getByRole("button", { name: "Add a primary" }).click();
   await expectBoard(["", "acme globex initech", ""], false);
   await slot("acme").dragTo(column(0));

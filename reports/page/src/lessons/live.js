@@ -37,11 +37,7 @@ export class LiveControls {
     { type: "button", "aria-label": "Remove a primary", onclick: () => this.#addPrimaries(-1) },
     "−",
   );
-  #rebalance = el(
-    "button",
-    { type: "button", hidden: true, onclick: () => this.#change({ sharing: this.#primaries }) },
-    "Rebalance",
-  );
+  #rebalance = el("button", { type: "button", hidden: true, onclick: () => this.#shareSlots() }, "Rebalance");
   #results; // Maps each key that can be sent to the element that describes its latest request.
 
   /**
@@ -177,6 +173,12 @@ export class LiveControls {
     const owners = Object.entries(this.#settings.owners ?? {}).filter(([, owner]) => owner < primaries);
     const sharing = Math.min(this.#settings.sharing ?? 0, primaries);
     this.#change({ added, sharing, owners: Object.fromEntries(owners) });
+  }
+
+  #shareSlots() {
+    const isBalanced = this.#primaries === Math.max(this.#basePrimaries, this.#settings.sharing ?? 0);
+    if (isBalanced) this.#board.showHint("No rebalancing needed: the slot counts are even.");
+    else this.#change({ sharing: this.#primaries });
   }
 
   #slider({ label, options, default: initial }, index) {

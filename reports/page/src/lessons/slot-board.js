@@ -52,6 +52,11 @@ export class SlotBoard {
     if (!this.#columns.querySelector(".held")) this.#draw();
   }
 
+  /** Replaces the hint below the board until the board is drawn again. */
+  showHint(text) {
+    this.#hint.textContent = text;
+  }
+
   get #selectedTenant() {
     return this.#tenants.find(({ name, slot }) => slot && name === this.#selected);
   }

@@ -196,7 +196,8 @@ export class ClusterFigure {
   }
 
   #jumpToNote(direction) {
-    const { clip, time } = this.#run;
+    const { clip, time, isOutdated } = this.#run;
+    if (isOutdated) return; // The events of the new run are not known yet.
     const times = [0, ...clip.notes.map(({ at }) => at), clip.end];
     this.#seek((direction > 0 ? times.find((at) => at > time) : times.findLast((at) => at < time)) ?? time);
   }

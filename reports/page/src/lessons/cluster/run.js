@@ -38,10 +38,15 @@ export class Run {
     this.#onChange = onChange;
   }
 
+  /** Whether the clip is of a run with other actions, another observer or other options. */
+  get isOutdated() {
+    return Object.entries(this.#loaded).some(([name, value]) => this[name] !== value);
+  }
+
   /** Whether the clip does not show the current moment. The clock stands still until it does. */
   get isWaiting() {
     const isCovered = this.clip.frames[0].at <= this.time && this.time <= this.clip.until;
-    return !isCovered || Object.entries(this.#loaded).some(([name, value]) => this[name] !== value);
+    return !isCovered || this.isOutdated;
   }
 
   get frame() {
