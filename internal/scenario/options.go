@@ -91,11 +91,11 @@ func (s *Settings) LibraryOption(path patch.Path) (option string, ok bool) {
 	case len(keys) > 1 && keys[0] == "client":
 		keys = keys[1:]
 	case len(keys) > 2 && keys[0] == "workload":
-		i := slices.IndexFunc(s.Workloads, func(w Workload) bool { return w.Name == keys[1] })
-		if i < 0 {
+		w := s.Workload(keys[1])
+		if w == nil {
 			return "", false
 		}
-		w, c := &s.Workloads[i], &view.Client
+		c := &view.Client
 		c.ReadFrom, c.Split, c.Cache = cmp.Or(w.ReadFrom, c.ReadFrom), cmp.Or(w.Split, c.Split), *s.CacheOf(w)
 		keys = keys[2:]
 	default:

@@ -62,11 +62,11 @@ func RenamesUnderFaults(before, after *Scenario) (renames []Rename) {
 		return nil
 	}
 	for _, w := range cur.Workloads {
-		i := slices.IndexFunc(old.Workloads, func(o Workload) bool { return o.Name == w.Name })
-		if i < 0 || !w.hashesKeyNumber() || !old.Workloads[i].hashesKeyNumber() {
+		was := old.Workload(w.Name)
+		if was == nil || !w.hashesKeyNumber() || !was.hashesKeyNumber() {
 			continue
 		}
-		r := Rename{Workload: w.Name, From: old.Workloads[i].KeyPattern, To: w.KeyPattern}
+		r := Rename{Workload: w.Name, From: was.KeyPattern, To: w.KeyPattern}
 		isReplaced := !cur.usesPattern(r.From) && !old.usesPattern(r.To)
 		if isReplaced && r.isCosmetic() && patternVerbs(r.From) == patternVerbs(r.To) {
 			renames = append(renames, r)

@@ -83,6 +83,14 @@ func (s *Scenario) Baseline() int {
 	return max(0, slices.IndexFunc(s.Strategies, func(st Strategy) bool { return st.Name == baselineName }))
 }
 
+// Strategy returns the strategy with the given name, or nil if there is none.
+func (s *Scenario) Strategy(name string) *Strategy {
+	if i := slices.IndexFunc(s.Strategies, func(st Strategy) bool { return st.Name == name }); i >= 0 {
+		return &s.Strategies[i]
+	}
+	return nil
+}
+
 // A Strategy is a named variation of the scenario's settings.
 type Strategy struct {
 	Name        string

@@ -427,3 +427,11 @@ func (w *Workload) sameKeys(other *Workload) bool {
 		slices.Equal(w.Fields, other.Fields) && w.Tags == other.Tags && w.Shards == other.Shards &&
 		w.ShardedKeys == other.ShardedKeys && slices.Equal(w.TagNames, other.TagNames)
 }
+
+// Workload returns the workload with the given name, or nil if there is none.
+func (s *Settings) Workload(name string) *Workload {
+	if i := slices.IndexFunc(s.Workloads, func(w Workload) bool { return w.Name == name }); i >= 0 {
+		return &s.Workloads[i]
+	}
+	return nil
+}

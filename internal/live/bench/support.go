@@ -239,8 +239,8 @@ func isSupported(path patch.Path, s *scenario.Settings, nodes shape) bool {
 		parts = parts[1:]
 	case parts[0] == "workload" && len(parts) > 2:
 		names = workloadSettings
-		if i := slices.IndexFunc(s.Workloads, func(w scenario.Workload) bool { return w.Name == parts[1] }); i >= 0 {
-			readFrom = s.ReadFromOf(&s.Workloads[i])
+		if w := s.Workload(parts[1]); w != nil {
+			readFrom = s.ReadFromOf(w)
 		}
 		parts = parts[2:]
 	default:

@@ -58,7 +58,7 @@ func (v sides) otherLoad() (all []result.TradeOff) {
 	}
 	for i := range v.before.Workloads {
 		was := &v.before.Workloads[i]
-		is := workload(v.after, was.Name)
+		is := v.after.Workload(was.Name)
 		switch factor := v.rateFactor(was, is); {
 		case factor < 1 && v.replacesLoad():
 		case factor == 0:
@@ -78,12 +78,12 @@ func (v sides) replacesLoad() bool {
 	var lostOperations, lostKeys, operations, keys float64
 	for i := range v.before.Workloads {
 		was := &v.before.Workloads[i]
-		lost := float64(v.before.PeakRate(was) * max(0, 1-v.rateFactor(was, workload(v.after, was.Name))))
+		lost := float64(v.before.PeakRate(was) * max(0, 1-v.rateFactor(was, v.after.Workload(was.Name))))
 		lostOperations += lost
 		lostKeys += float64(lost * float64(was.BatchSize()))
 	}
 	for i := range v.after.Workloads {
-		if w := &v.after.Workloads[i]; workload(v.before, w.Name) == nil {
+		if w := &v.after.Workloads[i]; v.before.Workload(w.Name) == nil {
 			operations += v.after.PeakRate(w)
 			keys += float64(v.after.PeakRate(w) * float64(w.BatchSize()))
 		}
@@ -124,14 +124,6 @@ func hasSamePattern(a, b *scenario.Workload) bool {
 func hasSameSchedule(a, b *scenario.Workload) bool {
 	startsAlike := !a.HasSchedule() || math.Abs(a.Rate-b.Rate) <= rounding*a.Rate
 	return startsAlike && reflect.DeepEqual([]any{a.Steps, a.Ramp, a.OnOff}, []any{b.Steps, b.Ramp, b.OnOff})
-}
-
-// workload returns the workload of s with the given name, or nil.
-func workload(s *scenario.Settings, name string) *scenario.Workload {
-	if i := slices.IndexFunc(s.Workloads, func(w scenario.Workload) bool { return w.Name == name }); i >= 0 {
-		return &s.Workloads[i]
-	}
-	return nil
 }
 
 // otherEvents returns the events of the question that are turned off, changed or added.

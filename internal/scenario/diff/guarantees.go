@@ -114,7 +114,7 @@ func (v sides) lessData(chosen patch.Patch) (all []result.Caveat) {
 	}
 	for i := range v.after.Workloads {
 		is := &v.after.Workloads[i]
-		was := workload(v.before, is.Name)
+		was := v.before.Workload(is.Name)
 		if was != nil && chosen.Touches(patch.Workload(is.Name)) && size(is) < (1-rounding)*size(was) {
 			clause := fmt.Sprintf("only if %s can do with %s of its data", is.Name, text.Percent(size(is)/size(was)))
 			all = append(all, result.Caveat{Kind: result.Conditional, Text: clause})
@@ -125,7 +125,7 @@ func (v sides) lessData(chosen patch.Patch) (all []result.Caveat) {
 
 // givesUp reports whether w now uses a technique that gives up g, and did not before.
 func (v sides) givesUp(w *scenario.Workload, g workloads.Guarantee) bool {
-	was := workload(v.before, w.Name)
+	was := v.before.Workload(w.Name)
 	return was != nil && slices.ContainsFunc(techniques, func(t technique) bool {
 		return t.givesUp == g && t.isUsed(v.after, w) && !t.isUsed(v.before, was)
 	})

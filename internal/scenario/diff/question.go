@@ -102,7 +102,7 @@ func (c *copier) copy(table patch.Path, keys ...patch.Path) {
 func (c *copier) copyWorkloads(v sides) {
 	for i := range v.before.Workloads {
 		was := &v.before.Workloads[i]
-		is := workload(v.after, was.Name)
+		is := v.after.Workload(was.Name)
 		switch factor := v.rateFactor(was, is); {
 		case v.before.ApplicationOf(was.Name) != nil, factor < 1 && v.replacesLoad():
 		case is == nil:

@@ -41,8 +41,8 @@ func (p problem) withCause(cause *result.Diagnostic) problem {
 // culprits returns the workloads that the cause names, or else the one with the highest rate.
 func (p *problem) culprits() (all []*scenario.Workload) {
 	for _, ref := range p.cause.Refs(result.WorkloadRef) {
-		if i := slices.IndexFunc(p.Workloads, func(w scenario.Workload) bool { return w.Name == ref.Name }); i >= 0 {
-			all = append(all, &p.Workloads[i])
+		if w := p.Workload(ref.Name); w != nil {
+			all = append(all, w)
 		}
 	}
 	if all != nil {

@@ -11,7 +11,6 @@ import (
 	"hotslot/internal/scenario"
 	"hotslot/internal/text"
 	"hotslot/result"
-	"hotslot/sim/fault"
 )
 
 // retestLeaders puts the candidates that would be recommended through the tests that are too slow for all of them.
@@ -56,12 +55,11 @@ func (a *advisor) rerun(c *Candidate) (failure string, err error) {
 		return "", nil
 	}
 	fresh := withFreshSeeds(c.trial, 1)
-	hasEvent := slices.ContainsFunc(c.Settings.Events, func(e fault.Event) bool { return !e.When.Never() })
 	hasBurst := slices.ContainsFunc(
 		c.Settings.Workloads,
 		func(w scenario.Workload) bool { return w.Kind.Info().Periodic },
 	)
-	if hasEvent || hasBurst {
+	if c.trial.HasEvents() || hasBurst {
 		r, err := a.run(fresh)
 		if err != nil {
 			return "", err

@@ -27,8 +27,7 @@ func runRetest(ctx context.Context, l *lab.Lab, scenarios [2]*scenario.Scenario,
 	results [2]*result.Result,
 ) (retest, error) {
 	version := func(s *scenario.Scenario, name string) diff.Version {
-		i := slices.IndexFunc(s.Strategies, func(st scenario.Strategy) bool { return st.Name == name })
-		return diff.Version{Scenario: s, Strategy: &s.Strategies[i]}
+		return diff.Version{Scenario: s, Strategy: s.Strategy(name)}
 	}
 	q := diff.Ask(version(scenarios[0], m.was.Name), version(scenarios[1], m.is.Name))
 	r := retest{question: diff.Question{Variant: scenario.Variant{Base: m.was.Name}}, isChanged: q.IsChanged()}
