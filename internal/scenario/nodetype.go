@@ -78,23 +78,16 @@ func (l *loader) nodeTypes() catalog.Catalog {
 
 // override replaces the figures of t that c sets.
 func (c *CustomNodeType) override(t *catalog.NodeType) {
-	var own catalog.Source
-	if c.Cores > 0 {
-		t.Cores, t.Sources.Cores = c.Cores, own
-	}
+	t.Cores = cmp.Or(c.Cores, t.Cores)
 	if c.Speed > 0 { // A measured speed already includes the gain from enhanced I/O.
 		t.Speed, t.IOGains = catalog.ExactSpeed(c.Speed), nil
 	}
 	if c.Memory > 0 {
-		t.Memory, t.ReservedMemory, t.Sources.Memory = c.Memory, 0, own
+		t.Memory, t.ReservedMemory = c.Memory, 0
 	}
-	if c.Bandwidth > 0 {
-		t.Bandwidth, t.Sources.Bandwidth = c.Bandwidth, own
-	}
+	t.Bandwidth = cmp.Or(c.Bandwidth, t.Bandwidth)
 	t.BurstBandwidth = cmp.Or(c.BurstBandwidth, t.BurstBandwidth)
-	if c.MaxClients > 0 {
-		t.MaxClients, t.Sources.MaxClients = c.MaxClients, own
-	}
+	t.MaxClients = cmp.Or(c.MaxClients, t.MaxClients)
 }
 
 // burstCredit is how long the baseline bandwidth takes to earn the credit that a node
@@ -239,8 +232,6 @@ func (b *binder) speed(t *catalog.NodeType, tree *value, s *Settings) catalog.Sp
 	to.Low = to.Low * scale
 	to.Typical = to.Typical * scale
 	to.High = to.High * scale
-	to.Derivation = fmt.Sprintf("Scaled from the CPU times that the scenario gives for %s. %s",
-		from.Name, to.Derivation)
 	return to
 }
 

@@ -24,7 +24,7 @@ type Prices struct {
 }
 
 // HoursPerMonth is the average month length that cloud providers use for billing.
-const HoursPerMonth = catalog.HoursPerMonth
+const HoursPerMonth = result.HoursPerMonth
 
 // Billing holds the prices that apply to one strategy. A price comes from the [prices]
 // table or, failing that, from the node type.

@@ -58,11 +58,11 @@ type NodeType struct {
 	Bandwidth      int64   // baseline, in bytes per second
 	BurstBandwidth int64   // bytes per second; 0 if the type does not burst
 	MaxClients     int     // connection limit
-	// EnhancedIO reports whether the provider moves network I/O off the main thread. The
-	// number of threads is not published, so a node type never sets node.io_threads.
-	EnhancedIO bool
 	// IOGains holds what enhanced I/O is worth, from the oldest version to the newest. It is empty
 	// if no gain is published for a type of this size. See [NodeType.IOSpeedup].
+	//
+	// With enhanced I/O, the provider moves network I/O off the main thread. The number of
+	// threads is not published, so a node type never sets node.io_threads.
 	IOGains []IOGain
 
 	Retirement *result.Retirement // nil unless the provider has announced one
@@ -70,8 +70,6 @@ type NodeType struct {
 	Prices          map[Engine]Price // per node and hour; absent if unknown
 	TransferPrice   Price            // per GB sent between availability zones
 	FreeReplication bool             // traffic between nodes is not billed
-
-	Sources Sources
 }
 
 // Custom is the provider of the node types that a scenario defines.
@@ -108,9 +106,18 @@ type Speed struct {
 	Low, Typical, High float64
 	Processor          string // such as "AWS Graviton3"
 	Basis              Basis
-	Derivation         string // how the range follows from the source
 	Source             Source
 }
+
+// A Basis says how far a [Speed] can be trusted.
+type Basis string
+
+// Values of Basis.
+const (
+	Specified Basis = "specified" // set in the scenario, by hand or by simulate import
+	Derived   Basis = "derived"   // estimated from published benchmarks
+	Guessed   Basis = "guessed"   // assumed without a source
+)
 
 // ExactSpeed returns a speed that is given rather than estimated, and so has no range.
 func ExactSpeed(speed float64) Speed {
@@ -144,11 +151,6 @@ func (s Source) When() string {
 		return "read " + s.Read
 	}
 	return s.Date
-}
-
-// Sources holds the source of each figure of a node type.
-type Sources struct {
-	Cores, Memory, ReservedMemory, Bandwidth, MaxClients, EnhancedIO Source
 }
 
 // A Catalog is a list of node types, ordered by provider, family and size.

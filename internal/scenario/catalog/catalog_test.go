@@ -22,19 +22,25 @@ func TestFiguresHaveSources(t *testing.T) {
 			t.Errorf("source %s needs a title, a URL, and either date or read: %+v", key, s)
 		}
 	}
-	for _, n := range Builtin() {
-		for _, e := range n.Engines {
-			for _, f := range n.Figures(e) {
-				if f.Basis == Specified || (f.Basis == Published || f.Basis == Derived) && f.Source.URL == "" {
-					t.Errorf("%s: %s has no source", n.Name, f.Name)
+	d := data()
+	for _, p := range d.Providers {
+		for _, f := range p.Families {
+			for _, s := range f.Types {
+				for figure, isKnown := range map[string]bool{
+					"cores": s.Cores > 0, "memory": s.Memory > 0, "reserved_memory": true, "bandwidth": s.Gbits > 0,
+					"max_clients": s.MaxClients+p.MaxClients > 0, "enhanced_io": s.EnhancedIO,
+					"price": len(s.Prices) > 0, "transfer_price": p.TransferPrice > 0,
+				} {
+					if isKnown && d.source(&p, &f, figure).URL == "" {
+						t.Errorf("%s: %s has no source", s.Name, figure)
+					}
 				}
 			}
-		}
-		if n.Sources.ReservedMemory.URL == "" || n.EnhancedIO && n.Sources.EnhancedIO.URL == "" {
-			t.Errorf("%s: reserved memory or enhanced I/O has no source", n.Name)
-		}
-		if s := n.Speed; !(0 < s.Low && s.Low < s.Typical && s.Typical < s.High) || s.Derivation == "" {
-			t.Errorf("%s: invalid speed %+v", n.Name, s)
+			cpu := d.Processors[f.Processor]
+			isOrdered := 0 < cpu.Low && cpu.Low < cpu.Typical && cpu.Typical < cpu.High
+			if !isOrdered || cpu.Derivation == "" || cpu.Source != "" && d.Sources[cpu.Source].URL == "" {
+				t.Errorf("%s: invalid speed %+v", f.Name, cpu)
+			}
 		}
 	}
 }
@@ -148,7 +154,7 @@ func TestReferencePage(t *testing.T) {
 	for _, key := range slices.Sorted(maps.Keys(d.Processors)) {
 		s := d.speed(d.Processors[key].estimate)
 		fmt.Fprintf(&b, "| %s | %g | %g | %g | %s | %s |\n",
-			s.Processor, s.Low, s.Typical, s.High, s.Derivation, link(s.Source))
+			s.Processor, s.Low, s.Typical, s.High, d.Processors[key].Derivation, link(s.Source))
 	}
 	b.WriteString(strings.ReplaceAll(enhancedIOIntroduction, "'", "`"))
 	for _, tier := range d.EnhancedIO {
@@ -159,7 +165,7 @@ func TestReferencePage(t *testing.T) {
 		io := d.speed(tier.estimate)
 		gets := io.Gets(cost.Spec{Profile: cost.Network})
 		fmt.Fprintf(&b, "| %s | %s | %s | %s (%s) | %s | %s |\n", size, cmp.Or(tier.MinVersion, "any"), io,
-			text.Compact.Number(gets.Typical), gets.Range(), io.Derivation, link(io.Source))
+			text.Compact.Number(gets.Typical), gets.Range(), tier.Derivation, link(io.Source))
 	}
 	golden.File(t, "../../../docs/reference/node-types.md", b.String())
 }
@@ -169,8 +175,10 @@ func writeProvider(b *strings.Builder, p *provider) {
 	first := types[0]
 	fmt.Fprintf(b, "\n## %s\n\n%.0f%% of the memory is reserved.", first.Provider, 100*first.ReservedMemory)
 	if p := first.TransferPrice; p.Known() {
-		fmt.Fprintf(b, " Prices are for %s. Cross-zone transfer costs %s. %s",
-			p.Region, p.Format("GB"), p.TransferFigure(first.FreeReplication).Note)
+		fmt.Fprintf(b, " Prices are for %s. Cross-zone transfer costs %s. ", p.Region, p.Format("GB"))
+		if first.FreeReplication {
+			b.WriteString("Only traffic between clients and nodes is billed.")
+		}
 	}
 	if r := first.Retirement; r != nil {
 		fmt.Fprintf(b, "\n\n**%s.** The simulator has no types for the successor. Source: %s.",
@@ -180,6 +188,7 @@ func writeProvider(b *strings.Builder, p *provider) {
 		"Connections | Processor | Enhanced I/O |\n" +
 		"|---|--:|--:|--:|--:|--:|--:|--:|---|---|\n")
 	var sources []string
+	d := data()
 	for i, row := range types.Table()[1:] {
 		n, burst, enhanced := types[i], "-", "-"
 		if n.CPUBaseline > 0 {
@@ -188,22 +197,23 @@ func writeProvider(b *strings.Builder, p *provider) {
 		if n.BurstBandwidth > 0 {
 			burst = FormatBandwidth(n.BurstBandwidth)
 		}
-		if n.EnhancedIO {
+		f := &p.Families[slices.IndexFunc(p.Families, func(f family) bool { return f.Name == n.Family })]
+		if slices.ContainsFunc(f.Types, func(s size) bool { return s.Name == n.Name && s.EnhancedIO }) {
 			enhanced = "yes"
 		}
 		fmt.Fprintf(b, "| `%s` | %s | %s | %d | %s | %s |\n",
 			n.Name, strings.Join(row[1:6], " | "), burst, n.MaxClients, n.Speed.Processor, enhanced)
 		for figure, s := range map[string]Source{
-			"vCPUs":           n.Sources.Cores,
-			"Memory":          n.Sources.Memory,
-			"Reserved memory": n.Sources.ReservedMemory,
-			"Bandwidth":       n.Sources.Bandwidth,
-			"Connections":     n.Sources.MaxClients,
-			"Enhanced I/O":    n.Sources.EnhancedIO,
+			"vCPUs":           d.source(p, f, "cores"),
+			"Memory":          d.source(p, f, "memory"),
+			"Reserved memory": d.source(p, f, "reserved_memory"),
+			"Bandwidth":       d.source(p, f, "bandwidth"),
+			"Connections":     d.source(p, f, "max_clients"),
+			"Enhanced I/O":    d.source(p, f, "enhanced_io"),
 			"Node prices":     n.Prices[Valkey].Source,
 			"Transfer price":  n.TransferPrice.Source,
 		} {
-			if figure == "vCPUs" && s != data().Sources[p.Sources["cores"]] {
+			if figure == "vCPUs" && s != d.Sources[p.Sources["cores"]] {
 				figure += " of " + n.Family
 			}
 			if s.URL != "" {

@@ -98,7 +98,6 @@ var builtin = sync.OnceValue(func() (c Catalog) {
 })
 
 func (d *dataFile) nodeType(p *provider, f *family, s *size) *NodeType {
-	source := func(figure string) Source { return d.Sources[cmp.Or(f.Sources[figure], p.Sources[figure])] }
 	bytesPerSecond := func(gbits float64) int64 { return int64(math.Round(gbits * 125e6)) }
 	cpu := d.Processors[f.Processor]
 	t := &NodeType{
@@ -106,10 +105,8 @@ func (d *dataFile) nodeType(p *provider, f *family, s *size) *NodeType {
 		Cores: s.Cores, CPUBaseline: s.CPUBaseline, Speed: d.speed(cpu.estimate),
 		Memory: s.Memory, ReservedMemory: p.ReservedMemory,
 		Bandwidth: bytesPerSecond(s.Gbits), BurstBandwidth: bytesPerSecond(s.BurstGbits),
-		MaxClients: cmp.Or(s.MaxClients, p.MaxClients), EnhancedIO: s.EnhancedIO,
-		Prices: map[Engine]Price{}, FreeReplication: p.FreeReplication,
-		Sources: Sources{Cores: source("cores"), Memory: source("memory"), ReservedMemory: source("reserved_memory"),
-			Bandwidth: source("bandwidth"), MaxClients: source("max_clients"), EnhancedIO: source("enhanced_io")},
+		MaxClients: cmp.Or(s.MaxClients, p.MaxClients),
+		Prices:     map[Engine]Price{}, FreeReplication: p.FreeReplication,
 	}
 	for _, tier := range d.EnhancedIO {
 		if s.EnhancedIO && s.Cores >= max(tier.MinVCPUs, tier.MinPhysicalCores*max(1, cpu.VCPUsPerCore)) {
@@ -118,25 +115,30 @@ func (d *dataFile) nodeType(p *provider, f *family, s *size) *NodeType {
 	}
 	if r := p.Retirement; r != nil {
 		t.Retirement = &result.Retirement{Service: p.Name, Date: r.Date, ClosedSince: r.ClosedSince,
-			Successor: r.Successor, URL: source("retirement").URL}
+			Successor: r.Successor, URL: d.source(p, f, "retirement").URL}
 	}
 	for engine, amount := range s.Prices {
-		t.Prices[engine] = Price{Amount: amount, Currency: "$", Region: p.Region, Source: source("price")}
+		t.Prices[engine] = Price{Amount: amount, Currency: "$", Region: p.Region, Source: d.source(p, f, "price")}
 	}
 	if p.TransferPrice > 0 {
 		t.TransferPrice = Price{
 			Amount:   p.TransferPrice,
 			Currency: "$",
 			Region:   p.Region,
-			Source:   source("transfer_price"),
+			Source:   d.source(p, f, "transfer_price"),
 		}
 	}
 	return t
 }
 
+// source returns the source of one kind of figure, such as "price", for the node types of a family.
+func (d *dataFile) source(p *provider, f *family, figure string) Source {
+	return d.Sources[cmp.Or(f.Sources[figure], p.Sources[figure])]
+}
+
 func (d *dataFile) speed(p estimate) Speed {
 	s := Speed{Low: p.Low, Typical: p.Typical, High: p.High, Processor: p.Name, Basis: Derived,
-		Derivation: p.Derivation, Source: d.Sources[p.Source]}
+		Source: d.Sources[p.Source]}
 	if p.Source == "" {
 		s.Basis = Guessed
 	}
