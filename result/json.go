@@ -133,7 +133,6 @@ func decode(data []byte) (*Result, error) {
 	if err := r.Validate(); err != nil {
 		return nil, fmt.Errorf("damaged result: %w", err)
 	}
-	addReplicaOf(r)
 	return r, nil
 }
 
@@ -142,18 +141,4 @@ func unmarshalStrict(data []byte, v any) error {
 	d.UseNumber() // keep large integers in Strategy.Changes exact
 	d.DisallowUnknownFields()
 	return d.Decode(v)
-}
-
-// addReplicaOf sets [Node.ReplicaOf] in a result that was saved before that key existed, and has the same
-// information only in its IDs.
-func addReplicaOf(r *Result) {
-	for _, s := range r.Strategies {
-		for i := range s.Nodes {
-			n := &s.Nodes[i]
-			var shard, replica int
-			if _, err := fmt.Sscanf(n.ID, "replica %d.%d", &shard, &replica); err == nil && n.ReplicaOf == "" {
-				n.ReplicaOf = fmt.Sprintf("primary %d", shard)
-			}
-		}
-	}
 }

@@ -170,24 +170,3 @@ func TestRounded(t *testing.T) {
 		t.Error("the result itself was rounded")
 	}
 }
-
-func TestReadAddsReplicaOf(t *testing.T) {
-	data, err := os.ReadFile("../testdata/compatibility/1.0/failover.json")
-	if err != nil {
-		t.Fatal(err)
-	}
-	r, err := Read(bytes.NewReader(data))
-	if err != nil {
-		t.Fatal(err)
-	}
-	got := map[string]string{}
-	for _, n := range r.Strategies[0].Nodes {
-		if n.ReplicaOf != "" {
-			got[n.ID] = n.ReplicaOf
-		}
-	}
-	want := map[string]string{"replica 0.0": "primary 0", "replica 1.0": "primary 1", "replica 2.0": "primary 2"}
-	if !reflect.DeepEqual(got, want) {
-		t.Errorf("got the primaries %v, want %v", got, want)
-	}
-}
