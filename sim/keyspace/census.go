@@ -29,7 +29,7 @@ func (db *DB) Census(at sim.Time, view *slots.Table, owner slots.Owner) (c Censu
 		if expiry == 0 || db.Index == nil && view[slot] != owner || db.Index != nil && !db.Has(slot, key) {
 			continue
 		}
-		weight := db.weightOf(key)
+		weight := db.WeightOf(key)
 		keys += weight
 		if db.Values != nil {
 			c.Bytes += db.SizeOf(key)

@@ -41,8 +41,8 @@ func (p *pages) add(k *Keys, key wire.Key) {
 	if k.Elements == nil || k.Elements[key] == 0 {
 		value -= exclusiveBytes(value)
 	}
-	p.entries.bytes += int64(k.weightOf(key) * float64(entry))
-	p.values.bytes += int64(k.weightOf(key) * float64(value))
+	p.entries.bytes += int64(k.WeightOf(key) * float64(entry))
+	p.values.bytes += int64(k.WeightOf(key) * float64(value))
 }
 
 // exclusiveBytes returns how many bytes of a string lie in pages that it shares with no
@@ -112,7 +112,7 @@ func (c *CopyOnWrite) Write(key wire.Key, bytes uint32, released float64) int64 
 
 // targets returns the number of real strings or elements that a write to key can hit.
 func (c *CopyOnWrite) targets(key wire.Key) float64 {
-	return max(1, c.db.weightOf(key)*float64(max(1, c.db.elementsOf(key))))
+	return max(1, c.db.WeightOf(key)*float64(max(1, c.db.elementsOf(key))))
 }
 
 // copy is like Write, for a given number of targets that have not been written before.

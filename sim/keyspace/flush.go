@@ -31,7 +31,7 @@ func (db *DB) FlushCost(extrapolate bool) (keys int64, cost time.Duration) {
 		}
 		weight := 1.0
 		if extrapolate {
-			weight = db.weightOf(key)
+			weight = db.WeightOf(key)
 		}
 		count += weight
 		total += float64(weight * float64(perKey+db.FreeCost(key, false)))

@@ -14,8 +14,8 @@ type Sample struct {
 	Weight     float64
 }
 
-// weightOf returns the number of real keys that key represents.
-func (d *Dataset) weightOf(key wire.Key) float64 {
+// WeightOf returns the number of real keys that key represents.
+func (d *Dataset) WeightOf(key wire.Key) float64 {
 	for _, s := range d.Samples {
 		if s.First <= key && key < s.End {
 			return s.Weight
@@ -28,10 +28,10 @@ func (d *Dataset) weightOf(key wire.Key) float64 {
 func (k *Keys) RealKeys() []float64 {
 	counts := make([]float64, slots.Count)
 	for key := range wire.Key(k.Count) {
-		counts[k.SlotOf(key)] += k.weightOf(key)
+		counts[k.SlotOf(key)] += k.WeightOf(key)
 	}
 	for _, key := range k.Missing {
-		counts[k.SlotOf(key)] -= k.weightOf(key)
+		counts[k.SlotOf(key)] -= k.WeightOf(key)
 	}
 	return counts
 }
@@ -50,7 +50,7 @@ func (k *Keys) RequiredMemory(owners *slots.Table) (all, simulated []int64) {
 		}
 		inSlot[k.SlotOf(key)] += sign
 		actual[owner] += size
-		total[owner] += int64(float64(size) * k.weightOf(key))
+		total[owner] += int64(float64(size) * k.WeightOf(key))
 	}
 	for key := range wire.Key(k.Count) {
 		count(key, 1)

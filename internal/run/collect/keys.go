@@ -83,12 +83,7 @@ func (r *Run) InitialKeysInSlot(slot slots.Slot) int {
 		if keys.Slots[key] != slot {
 			return 0
 		}
-		for _, s := range keys.Samples {
-			if s.First <= key && key < s.End {
-				return s.Weight
-			}
-		}
-		return 1
+		return keys.WeightOf(key)
 	}
 	n := 0.0
 	for key := range keys.Slots {

@@ -237,8 +237,8 @@ func (r *Run) LargestDataSet() (workload int, share, meanBytes float64) {
 		step := w.Keys().Len()/maxSamples + 1
 		for k := 0; k < w.Keys().Len(); k += step {
 			if key := w.First + wire.Key(k); r.keys.exists(key) {
-				keys += r.keyWeight(key)
-				bytes += float64(r.keyWeight(key) * float64(r.cl.Nodes[0].DB().SizeOf(key)))
+				keys += r.cl.Keys.WeightOf(key)
+				bytes += float64(r.cl.Keys.WeightOf(key) * float64(r.cl.Nodes[0].DB().SizeOf(key)))
 			}
 		}
 		size := float64(bytes * float64(step))
@@ -248,16 +248,6 @@ func (r *Run) LargestDataSet() (workload int, share, meanBytes float64) {
 		}
 	}
 	return workload, ratio(most, total), meanBytes
-}
-
-// keyWeight returns the number of real keys that a simulated key stands for.
-func (r *Run) keyWeight(key wire.Key) float64 {
-	for _, sample := range r.cl.Keys.Samples {
-		if sample.First <= key && key < sample.End {
-			return sample.Weight
-		}
-	}
-	return 1
 }
 
 // A TagUsage describes the keys that share a hash tag at the end of the run.
@@ -286,7 +276,7 @@ func (r *Run) LargestTag(i int) (TagUsage, bool) {
 			if int(r.owners.final[slot]) != i || !r.keys.exists(key) {
 				continue
 			}
-			weight := r.keyWeight(key)
+			weight := r.cl.Keys.WeightOf(key)
 			size := float64(weight * float64(r.cl.Nodes[0].DB().SizeOf(key)))
 			total += size
 			name, ok := slots.Tag(w.Keys().Name(k))
