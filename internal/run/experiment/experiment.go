@@ -11,6 +11,7 @@
 package experiment
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -21,6 +22,8 @@ import (
 	"slices"
 	"sync"
 	"time"
+
+	"golang.org/x/sync/errgroup"
 
 	"hotslot/internal/metric"
 	"hotslot/internal/run/collect"
@@ -222,21 +225,8 @@ func (e *experiment) seed(i int) uint64 { return e.scenario.Seed + uint64(i) }
 // index from. Runs are ordered by seed, so that an interrupted experiment still has
 // complete seeds to compare.
 func (e *experiment) runAll(ctx context.Context, from int) error {
-	ctx, cancel := context.WithCancelCause(ctx)
-	defer cancel(nil)
-	total := len(e.specs) * e.scenario.Seeds
-	workers := e.options.Jobs
-	if workers <= 0 {
-		workers = runtime.GOMAXPROCS(0)
-	}
+	total, done := len(e.specs)*e.scenario.Seeds, from*len(e.specs)
 	var mu sync.Mutex
-	next, done := from*len(e.specs), from*len(e.specs)
-	take := func() (int, bool) {
-		mu.Lock()
-		defer mu.Unlock()
-		next++
-		return next - 1, next <= total && ctx.Err() == nil
-	}
 	finish := func() {
 		mu.Lock()
 		defer mu.Unlock()
@@ -245,28 +235,30 @@ func (e *experiment) runAll(ctx context.Context, from int) error {
 			e.options.Progress(done, total)
 		}
 	}
-	var wg sync.WaitGroup
-	for range min(workers, total-done) {
-		wg.Go(func() {
-			for i, ok := take(); ok; i, ok = take() {
-				seed, strategy := i/len(e.specs), i%len(e.specs)
-				if e.shard.Has(i) && e.samples[strategy][seed] == nil && !e.overruns.has(strategy) {
-					s, err := e.runOne(ctx, e.specs[strategy], e.seed(seed))
-					if err != nil && !e.overruns.record(strategy, err) {
-						cancel(err)
-						return
-					}
-					e.samples[strategy][seed] = s
-				}
-				finish()
+	workers := e.options.Jobs
+	if workers <= 0 {
+		workers = runtime.GOMAXPROCS(0)
+	}
+	group, ctx := errgroup.WithContext(ctx)
+	group.SetLimit(workers)
+	for i := from * len(e.specs); i < total; i++ {
+		seed, strategy := i/len(e.specs), i%len(e.specs)
+		group.Go(func() error {
+			if ctx.Err() != nil {
+				return context.Cause(ctx)
 			}
+			if e.shard.Has(i) && e.samples[strategy][seed] == nil && !e.overruns.has(strategy) {
+				s, err := e.runOne(ctx, e.specs[strategy], e.seed(seed))
+				if err != nil && !e.overruns.record(strategy, err) {
+					return cmp.Or(context.Cause(ctx), err)
+				}
+				e.samples[strategy][seed] = s
+			}
+			finish()
+			return nil
 		})
 	}
-	wg.Wait()
-	if done == total {
-		return nil
-	}
-	return context.Cause(ctx)
+	return group.Wait()
 }
 
 // runOne simulates one run or loads it from the cache. A panic is returned as an error.
