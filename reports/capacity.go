@@ -83,7 +83,7 @@ func ExplainLimit(c *result.StrategyCapacity) string {
 	case describeCause(s) != "":
 		return strings.TrimSuffix(describeCause(s), ".")
 	}
-	if n := busiestNode(s); n.Utilization >= minNotableShare {
+	if n := s.BusiestNode(); n.Utilization >= minNotableShare {
 		return fmt.Sprintf("The busiest node is %s, at %s CPU", s.Label(n.ID), text.Percent(n.Utilization))
 	}
 	return ""

@@ -259,7 +259,7 @@ const (
 func commands(r *result.Result) doc.Block {
 	s := newDetail("commands", "COMMANDS", "BUSIEST NODE", "COMMAND", "CPU", "RATE", "SLOWEST", "KEY")
 	for i := range r.Strategies {
-		n := busiestNode(&r.Strategies[i])
+		n := r.Strategies[i].BusiestNode()
 		name, node := r.Strategies[i].Name, r.Strategies[i].Label(n.ID)
 		for _, c := range n.Calls[:min(maxCommands, len(n.Calls))] {
 			if c.CPU >= minCommandShare*n.Utilization {

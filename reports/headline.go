@@ -45,7 +45,7 @@ func answerLines(r *result.Result) []doc.Line {
 // explainMechanism explains the principle behind a strategy's problem. It returns "" if the verdict
 // needs no further explanation.
 func explainMechanism(s *result.Strategy) string {
-	if n := busiestNode(s); s.Cause() == nil && !s.Idle && n.ID != "" {
+	if n := s.BusiestNode(); s.Cause() == nil && !s.Idle && n.ID != "" {
 		return fmt.Sprintf("The busiest node, %s, is at %s CPU.", s.Label(n.ID), text.Percent(n.Utilization))
 	}
 	switch c := s.Cause(); {

@@ -144,7 +144,10 @@ func explainingColumns(r *result.Result) (all []column) {
 	add(true, "ERRORS", metric.ErrorsRate, func(s *result.Strategy) string {
 		return text.Percent(s.Errors.Rate) + topErrorKind(s.Errors)
 	})
-	add(hasFault, "RECOVERY TIME", metric.RecoveryTime, formatRecovery)
+	recovery := Recovery(r)
+	add(hasFault, "RECOVERY TIME", metric.RecoveryTime, func(s *result.Strategy) string {
+		return recovery.Readings[s.Name].Text
+	})
 	add(hasOutage && !hasFault, "OUTAGE", metric.OutageLongest, func(s *result.Strategy) string {
 		return longestOutage(cmp.Or(s.Control, new(result.Control)))
 	})
@@ -255,18 +258,6 @@ func formatEpisode(d *result.Diagnostic, mean float64) string {
 	return text.Percent(utilization) + " for " + text.Seconds(seconds)
 }
 
-// formatRecovery formats the time that s takes to recover from its faults.
-func formatRecovery(s *result.Strategy) string {
-	switch f := s.Accounting.Fault; {
-	case f == nil:
-		return ""
-	case !f.Recovered:
-		return "not recovered"
-	default:
-		return text.Seconds(f.RecoveryS)
-	}
-}
-
 // longestWait formats the P99 wait in the slowest job queue of s, or returns "" if it has none.
 func longestWait(s *result.Strategy) string {
 	var waits []float64
@@ -322,17 +313,6 @@ func latencyCell(errors result.Errors, us float64) string {
 		return text.Unknown
 	}
 	return formatLatency(us)
-}
-
-// busiestNode returns the node with the highest CPU utilization, or the zero Node if
-// there are no nodes.
-func busiestNode(s *result.Strategy) (busiest result.Node) {
-	for _, n := range s.Nodes {
-		if busiest.ID == "" || n.Utilization > busiest.Utilization {
-			busiest = n
-		}
-	}
-	return busiest
 }
 
 // longestMigration formats the duration of the longest slot migration of s, or returns "" if it has none.

@@ -158,13 +158,9 @@ type CapacityCost struct {
 
 // LimitOf describes why a run did not pass.
 func LimitOf(c *Check) CapacityLimit {
-	busiest := slices.MaxFunc(
-		c.Strategy.Nodes,
-		func(a, b Node) int { return cmp.Compare(a.Utilization, b.Utilization) },
-	)
 	l := CapacityLimit{Kind: c.Kind, Slot: -1, Strategy: c.Strategy, Measured: c.Miss()}
 	cause := l.Cause()
-	l.Node, l.Key = cmp.Or(cause.Name(NodeRef), busiest.ID), cause.Name(KeyRef)
+	l.Node, l.Key = cmp.Or(cause.Name(NodeRef), c.Strategy.BusiestNode().ID), cause.Name(KeyRef)
 	if l.Measured != nil {
 		l.SLO = l.Measured.Condition
 	}

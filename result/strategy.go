@@ -1,6 +1,9 @@
 package result
 
-import "slices"
+import (
+	"cmp"
+	"slices"
+)
 
 // Workload returns the outcome of the named workload, or nil if there is none.
 func (s *Strategy) Workload(name string) *Workload {
@@ -8,6 +11,14 @@ func (s *Strategy) Workload(name string) *Workload {
 		return &s.Workloads[i]
 	}
 	return nil
+}
+
+// BusiestNode returns the first of the nodes with the highest utilization, or the zero Node if there are no nodes.
+func (s *Strategy) BusiestNode() Node {
+	if len(s.Nodes) == 0 {
+		return Node{}
+	}
+	return slices.MaxFunc(s.Nodes, func(a, b Node) int { return cmp.Compare(a.Utilization, b.Utilization) })
 }
 
 // BusiestResource returns the name and the mean utilization of the busiest resource: a node's main thread, cores,

@@ -62,7 +62,7 @@ func newTimeline(s strategy, first, steps int) timeline {
 		// An overloaded node replies in bursts, one per event loop iteration. An
 		// iteration is shorter than the latency, so steps as long as the latency smooth
 		// out the bursts.
-		if s.Overloaded && s.outage() == 0 {
+		if s.Overloaded && s.Control.LongestOutage() == 0 {
 			perStep = max(perStep, int(min(p99/1e6/series.Bucket, float64(n)/10)))
 		}
 	}
@@ -145,14 +145,6 @@ func (r *run) changesOverTime() bool {
 
 // warmup returns the length of the warm-up in seconds, rounded up to a bucket.
 func (s strategy) warmup() float64 { return float64(s.Series.FirstMeasured) * s.Series.Bucket }
-
-// outage returns the longest outage in microseconds, or 0 if there was none.
-func (s strategy) outage() float64 {
-	if s.Control == nil || !isPositive(s.Control.Longest.Mean) {
-		return 0
-	}
-	return s.Control.Longest.Mean
-}
 
 // timelines returns a timeline of q's workload for each strategy that fits in a chart.
 func (r *run) timelines(q result.Quantity) (all []timeline) {
