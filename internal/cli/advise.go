@@ -73,19 +73,15 @@ func (m *Main) advise(ctx context.Context, file string, f *adviseFlags) error {
 	if f.strategy != "" {
 		asked.Strategies = []string{f.strategy}
 	}
-	loaded, status := m.load(ctx, []string{file}, asked)
-	if status != exitPassed {
-		return status
-	}
-	if err := m.declineInvented(file, &loaded[0].Basis.Evidence); err != nil {
+	s, err := m.loadForSearch(ctx, file, asked)
+	if err != nil {
 		return err
 	}
 	to := destination{format: f.format, out: f.out, inputs: []string{file}, quiet: f.quiet, details: f.details}
 	if err := adviceAnswer.check(to); err != nil {
 		return m.fail(err)
 	}
-	var err error
-	if options.Jobs, err = fitJobs(m.budget, f.jobs, loaded[0]); err != nil {
+	if options.Jobs, err = fitJobs(m.budget, f.jobs, s); err != nil {
 		return m.fail(err)
 	}
 	if options.Cache, err = m.openCache(f.cache); err != nil {
@@ -94,12 +90,12 @@ func (m *Main) advise(ctx context.Context, file string, f *adviseFlags) error {
 	if f.format == htmlFormat || f.out != "" {
 		options.Playback = new(experiment.Focus)
 	}
-	a, err := advice.Find(m.interruptible(ctx), lab.New(m.labOptions(file, f.quiet, options)), loaded[0])
+	a, err := advice.Find(m.interruptible(ctx), lab.New(m.labOptions(file, f.quiet, options)), s)
 	if a == nil {
 		m.printScenarioErrors(err, file, false)
 		return statusForError(err)
 	}
-	if errors.Is(err, advice.ErrNoProblem) && idleStrategies(loaded[0], a.Result) != nil {
+	if errors.Is(err, advice.ErrNoProblem) && idleStrategies(s, a.Result) != nil {
 		return m.fail(fmt.Errorf("%s: strategy %s: %w", file, a.Result.Strategies[0].Name, capacity.ErrNoOperations))
 	}
 	for _, problem := range a.Invalid {

@@ -131,7 +131,7 @@ func (m *Main) bench(ctx context.Context, file string, f *benchFlags) error {
 		return status
 	}
 	loaded[0].FixSeedCount()
-	f.to.inputs = inputFiles([]string{file}, loaded)
+	f.to.inputs = inputFiles([]string{file}, loaded...)
 	if err := benchAnswer.check(f.to); err != nil {
 		return m.fail(err)
 	}

@@ -176,23 +176,19 @@ func (m *Main) capacity(ctx context.Context, file string, f *capacityFlags) erro
 	if f.has("shard") && f.out == "" {
 		return errors.New("--shard requires --out DIR")
 	}
-	loaded, status := m.load(ctx, []string{file}, f.Options)
-	if status != exitPassed {
-		return status
-	}
-	if err := m.declineInvented(file, &loaded[0].Basis.Evidence); err != nil {
+	s, err := m.loadForSearch(ctx, file, f.Options)
+	if err != nil {
 		return err
 	}
-	q, largest := &f.question, loaded[0]
+	q, largest := &f.question, s
 	if q.Vary != "" {
-		if loaded[0].Sweeps(q.Vary) { // The names of the strategies would state values that they no longer have.
+		if s.Sweeps(q.Vary) { // The names of the strategies would state values that they no longer have.
 			return fmt.Errorf("%s: cannot override %s, because the scenario sweeps it in [vary]. Remove it from [vary]",
 				strings.Join(f.given("vary"), " "), q.Vary)
 		}
 		largest = cmp.Or(m.prepareVary(file, f), largest)
 	}
-	var err error
-	if q.Jobs, err = fitJobs(m.budget, q.Jobs, loaded[0]); err != nil {
+	if q.Jobs, err = fitJobs(m.budget, q.Jobs, s); err != nil {
 		return m.fail(fmt.Errorf("%s: %w", file, err))
 	}
 	q.Jobs, _ = fitJobs(m.budget, q.Jobs, largest)
@@ -200,8 +196,8 @@ func (m *Main) capacity(ctx context.Context, file string, f *capacityFlags) erro
 	if f.question.Cache, err = m.openCache(f.cache); err != nil {
 		return m.fail(err)
 	}
-	to := destination{format: f.format, out: f.out, inputs: inputFiles([]string{file}, loaded), quiet: f.quiet}
-	saved := f.part(file, loaded[0])
+	to := destination{format: f.format, out: f.out, inputs: inputFiles([]string{file}, s), quiet: f.quiet}
+	saved := f.part(file, s)
 	if f.has("shard") {
 		if err := saved.checkOutput(outdir.Dir{Path: f.out}); err != nil {
 			return m.fail(fmt.Errorf("--out: %w", err))
@@ -213,7 +209,7 @@ func (m *Main) capacity(ctx context.Context, file string, f *capacityFlags) erro
 	start := time.Now()
 	progress := m.newProgress(file, f.quiet)
 	q.Progress = progress.update
-	found, err := capacity.Search(m.interruptible(ctx), loaded[0], f.question)
+	found, err := capacity.Search(m.interruptible(ctx), s, f.question)
 	progress.clear()
 	if errors.Is(err, capacity.ErrUnlimited) {
 		err = inputError(err.Error())
@@ -239,7 +235,7 @@ func (m *Main) capacity(ctx context.Context, file string, f *capacityFlags) erro
 	reports.Explain(found)
 	switch {
 	case !f.has("shard"):
-		return m.printCapacity(file, loaded[0], f.Options, found, to)
+		return m.printCapacity(file, s, f.Options, found, to)
 	case found.Partial:
 		return exitInterrupted
 	}

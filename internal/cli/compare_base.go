@@ -183,7 +183,7 @@ func (c *branchCheck) judgeAll(ctx context.Context, pairs []checkout.Pair, scrat
 		}
 	}
 	if f.out != "" {
-		runs.dirs = outputSubdirs(f.out, runs.files, inputFiles(runs.files, valid))
+		runs.dirs = outputSubdirs(f.out, runs.files, inputFiles(runs.files, valid...))
 	}
 	if err := runs.checkOutputs(); err != nil {
 		return err

@@ -75,6 +75,16 @@ func (m *Main) load(ctx context.Context, files []string, opts scenario.Options,
 	return loaded, status
 }
 
+// loadForSearch is like load for the one scenario of a search, but also applies [Main.declineInvented].
+// It has printed any error that it returns.
+func (m *Main) loadForSearch(ctx context.Context, file string, opts scenario.Options) (*scenario.Scenario, error) {
+	loaded, status := m.load(ctx, []string{file}, opts)
+	if status != exitPassed {
+		return nil, status
+	}
+	return loaded[0], m.declineInvented(file, &loaded[0].Basis.Evidence)
+}
+
 // fitSpeed returns s with the speed that gives its measured CPU, if it states one, and prints that speed.
 func (m *Main) fitSpeed(ctx context.Context, file string, s *scenario.Scenario) (*scenario.Scenario, error) {
 	s, fit, err := lab.New(m.labOptions(file, true, experiment.Options{})).FitSpeed(ctx, s)
@@ -186,8 +196,7 @@ func (m *Main) warnOfOverrides(file string, s *scenario.Scenario) {
 func idleStrategies(s *scenario.Scenario, r *result.Result) (names []string) {
 	for i := range r.Strategies {
 		got := &r.Strategies[i]
-		j := slices.IndexFunc(s.Strategies, func(st scenario.Strategy) bool { return st.Name == got.Name })
-		if got.NoOperations() && j >= 0 && len(s.Strategies[j].Settings.Workloads) > 0 {
+		if st := s.Strategy(got.Name); got.NoOperations() && st != nil && len(st.Settings.Workloads) > 0 {
 			names = append(names, got.Name)
 		}
 	}

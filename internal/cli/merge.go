@@ -1,7 +1,6 @@
 package cli
 
 import (
-	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -189,22 +188,13 @@ func (m *Main) mergeRuns(files []string, loaded []*scenario.Scenario, parts [][]
 	if to.format == htmlFormat {
 		return errors.New("--format html needs details that sharded runs do not record. Choose another format")
 	}
-	results := make([]*result.Result, len(files))
+	results, ends := make([]*result.Result, len(files)), make([]exitStatus, len(files))
 	for i, s := range loaded {
 		if results[i], err = experiment.Merge(s, parts[i]); err != nil {
 			return m.fail(inputError(files[i] + ": " + err.Error()))
 		}
+		ends[i] = statusForResult(results[i])
 	}
-	written, err := m.saveResults(to, files, results)
-	defer listFiles(m.Stderr, written)
-	out, status := &printer{w: m.Stdout, format: to.format, files: files, style: m.style()}, exitPassed
-	out.style.Page = pageIn(to.out, len(files))
-	for _, r := range results {
-		status = worseStatus(status, statusForResult(r))
-		err = cmp.Or(err, out.add(r, statusForResult(r)))
-	}
-	if err := cmp.Or(err, out.finish()); err != nil {
-		return m.fail(err)
-	}
-	return status
+	out := &printer{w: m.Stdout, format: to.format, files: files, style: m.style()}
+	return m.deliverResults(to, out, files, results, ends)
 }

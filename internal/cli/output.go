@@ -133,7 +133,7 @@ func listFiles(w io.Writer, paths []string) {
 }
 
 // inputFiles returns the scenario files and the recorded traffic that they replay.
-func inputFiles(files []string, loaded []*scenario.Scenario) []string {
+func inputFiles(files []string, loaded ...*scenario.Scenario) []string {
 	inputs := slices.Clone(files)
 	for _, s := range loaded {
 		for _, w := range recordingsOf(s) {
@@ -206,7 +206,7 @@ func (b *batch) checkEventsFile() error {
 	if inOut && errors.Is(err, fs.ErrNotExist) {
 		return outdir.CheckWritable(filepath.Dir(events)) // the directory may not exist until --out creates it
 	}
-	if err := outdir.CheckFile(events, inputFiles(b.files, b.scenarios)...); err != nil {
+	if err := outdir.CheckFile(events, inputFiles(b.files, b.scenarios...)...); err != nil {
 		return err
 	}
 	switch {

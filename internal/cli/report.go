@@ -73,6 +73,14 @@ func (m *Main) report(args []string, to destination) error {
 			names[i] = cmp.Or(r.Scenario.File, names[i])
 		}
 	}
+	return m.deliverResults(to, out, names, results, ends)
+}
+
+// deliverResults saves results that already exist, as [Main.saveResults] does, and prints them. Each has the exit
+// status at its index in ends. It returns the worst of those and of any error.
+func (m *Main) deliverResults(
+	to destination, out *printer, names []string, results []*result.Result, ends []exitStatus,
+) exitStatus {
 	written, saveErr := m.saveResults(to, names, results)
 	defer listFiles(m.Stderr, written)
 	out.style.Page = pageIn(to.out, len(results))

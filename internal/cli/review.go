@@ -166,21 +166,18 @@ func (m *Main) review(ctx context.Context, file string, f *reviewFlags) error {
 	if f.Strategy != "" {
 		asked.Strategies = []string{f.Strategy}
 	}
-	loaded, status := m.load(ctx, []string{file}, asked)
-	if status != exitPassed {
-		return status
-	}
-	if err := m.declineInvented(file, &loaded[0].Basis.Evidence); err != nil {
+	s, err := m.loadForSearch(ctx, file, asked)
+	if err != nil {
 		return err
 	}
-	if err := checkOneStrategy(loaded[0], asked.Strategies); err != nil {
+	if err := checkOneStrategy(s, asked.Strategies); err != nil {
 		return err
 	}
 	to := destination{format: f.format, out: f.out, quiet: f.quiet, details: f.details}
-	to.inputs = inputFiles([]string{file}, loaded)
-	err := reviewAnswer.check(to)
+	to.inputs = inputFiles([]string{file}, s)
+	err = reviewAnswer.check(to)
 	if err == nil {
-		f.Jobs, err = fitJobs(m.budget, f.Jobs, loaded[0])
+		f.Jobs, err = fitJobs(m.budget, f.Jobs, s)
 	}
 	if err == nil {
 		f.Cache, err = m.openCache(f.cache)
@@ -195,7 +192,7 @@ func (m *Main) review(ctx context.Context, file string, f *reviewFlags) error {
 	}
 	f.observe(progress, start)
 	ctx = m.interruptible(ctx)
-	r, err := review.Run(ctx, loaded[0], f.Options)
+	r, err := review.Run(ctx, s, f.Options)
 	switch {
 	case r != nil:
 	case errors.As(err, new(review.InputError)):

@@ -132,7 +132,7 @@ func (m *Main) run(ctx context.Context, files []string, f *runFlags) error {
 	ctx = m.interruptible(ctx)
 	b := &batch{Main: m, flags: f, files: files, scenarios: loaded}
 	if f.out != "" {
-		b.dirs = outputDirs(f.out, files, inputFiles(files, loaded))
+		b.dirs = outputDirs(f.out, files, inputFiles(files, loaded...))
 	}
 	if err := b.checkOutputs(); err != nil {
 		return m.fail(err)
