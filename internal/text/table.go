@@ -70,18 +70,6 @@ func (t *Table) Text(b *strings.Builder, indent string, width int, emphasize fun
 	}
 }
 
-// Width returns the width of the table in terminal columns when no cell is wrapped.
-func (t *Table) Width() (sum int) {
-	for i, head := range t.Headers {
-		widest := Width(head)
-		for _, row := range t.Rows {
-			widest = max(widest, Width(row[i]))
-		}
-		sum += widest + columnGap
-	}
-	return sum - columnGap
-}
-
 // fit returns the width of each column. If the table is wider than total, it shrinks the
 // last column first, then wraps all headers to as few lines as will do, then shrinks the
 // first column, and finally whichever column is widest.

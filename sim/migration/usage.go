@@ -44,17 +44,6 @@ func newUsageByNode(l *Layout, usage *SlotUsage) (*usageByNode, error) {
 	return s, nil
 }
 
-// Usage returns the total usage of each node's slots, in the order of l.Nodes.
-func (l *Layout) Usage(usage *SlotUsage) []int64 {
-	index, nodes := l.nodeIndex(), make([]int64, len(l.Nodes))
-	for slot, owner := range l.Owners {
-		if i := index.lookup(owner); i >= 0 {
-			nodes[i] += usage[slot]
-		}
-	}
-	return nodes
-}
-
 // busiest and idlest return the nodes with the highest and lowest usage.
 func (s *usageByNode) busiest() int { return slices.Index(s.nodes, slices.Max(s.nodes)) }
 func (s *usageByNode) idlest() int  { return slices.Index(s.nodes, slices.Min(s.nodes)) }

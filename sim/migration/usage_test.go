@@ -292,3 +292,14 @@ func TestIsolateAlreadyIsolatedSlot(t *testing.T) {
 		t.Errorf("got %+v, %v; want an empty, balanced plan", p, err)
 	}
 }
+
+// Usage returns the total usage of each node's slots, in the order of l.Nodes.
+func (l *Layout) Usage(usage *SlotUsage) []int64 {
+	index, nodes := l.nodeIndex(), make([]int64, len(l.Nodes))
+	for slot, owner := range l.Owners {
+		if i := index.lookup(owner); i >= 0 {
+			nodes[i] += usage[slot]
+		}
+	}
+	return nodes
+}

@@ -67,11 +67,10 @@ type Cluster interface {
 // Stats counts the published messages by outcome. Each message counts once for
 // every subscriber of its channel. The counts include the warm-up unless noted otherwise.
 type Stats struct {
-	Expected  int64 // messages that a node accepted from a publisher
-	Written   int64 // messages written to a socket
-	Unread    int64 // written messages that are still unread at the end of the run
-	Buffered  int64 // messages in output buffers
-	Discarded int64 // messages that were in an output buffer when it exceeded its limit
+	Expected int64 // messages that a node accepted from a publisher
+	Written  int64 // messages written to a socket
+	Unread   int64 // written messages that are still unread at the end of the run
+	Buffered int64 // messages in output buffers
 
 	// Delivered counts the messages read in the measurement window.
 	Delivered int64

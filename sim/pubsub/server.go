@@ -69,7 +69,6 @@ func (c *conn) Close(at sim.Time) {
 	if h.Stats.Overflows == 1 {
 		h.Stats.FirstOverflow = Overflow{at, c.node, c.accepted, h.class.Hard > 0 && c.Bytes() >= h.class.Hard}
 	}
-	h.Stats.Discarded += c.queue.messages
 	h.disconnect(max(at, c.socket.lastRead), c.node, c.group, c.subscriber)
 }
 
