@@ -6,6 +6,7 @@ import (
 
 	"hotslot/internal/live/evidence"
 	"hotslot/internal/scenario/compiler"
+	"hotslot/result"
 	"hotslot/sim/wire"
 	"hotslot/workloads"
 	"hotslot/workloads/recording"
@@ -142,14 +143,13 @@ func (c *call) steps() (steps []recording.Call, rates []float64) {
 
 // recordedTraffic returns the calls in the recordings.
 func (d *Draft) recordedTraffic() (all traffic) {
-	const saturated = 0.9
 	trip := 0
 	for _, t := range d.Recordings {
 		span, counted := t.Span(), d.Calls
 		if t.Node != nil && t.Node.Load != nil {
 			counted = t.Node.Load.Calls
 		}
-		if !t.IsSufficient() || t.Node != nil && t.Node.CPU() >= saturated {
+		if !t.IsSufficient() || t.Node != nil && t.Node.CPU() >= result.HighUtilization {
 			span = 0 // A saturated node executes even steady traffic in batches.
 		}
 		for _, c := range t.Calls {

@@ -103,7 +103,7 @@ func compareNodes(d *importer.Draft, sim *result.Strategy) (all []result.NodeFit
 // correctCosts adjusts the costs to close the gap between the last simulation and the CPU time of
 // the calls that it includes. It returns false if there is no gap, or nothing to match.
 func correctCosts(d *importer.Draft) bool {
-	const saturated, full = 0.9, 0.99
+	const full = 0.99
 	var loads []*evidence.Load
 	var gaps []float64
 	isOff := false
@@ -113,7 +113,7 @@ func correctCosts(d *importer.Draft) bool {
 			continue
 		}
 		cpu := fit.SimulatedCPU
-		if fit.OpsFit() || cpu > saturated {
+		if fit.OpsFit() || cpu > result.HighUtilization {
 			// Leave out sampling noise, and count the demand that a saturated node drops.
 			cpu *= fit.Ops / max(fit.SimulatedOps, evidence.MinRate)
 		}

@@ -51,7 +51,6 @@ func (r *Report) findings() (b doc.Block) {
 func headroomGap(d *importer.Draft) string {
 	n := d.BusiestNode()
 	l, usage := n.Load, fmt.Sprintf("%s is at %s CPU", d.Label(n), text.Percent(n.CPU()))
-	const saturated = 0.9
 	available := min(1, cmp.Or(d.Cgroup.Limit(), 1)) // cores that the main thread can use
 	throttled, _ := d.Cgroup.Throttling()
 	backlog, isOverloaded := d.DescribeBacklog()
@@ -67,10 +66,10 @@ func headroomGap(d *importer.Draft) string {
 		return "unknown: no source shows how much CPU the load uses"
 	case l.Period == evidence.SinceStartup && l.Seconds < evidence.MinUptimeSeconds:
 		return fmt.Sprintf("unknown: %s had been running for only %s", d.Label(n), text.Span(l.Seconds))
-	case ioThread >= saturated:
+	case ioThread >= result.HighUtilization:
 		return fmt.Sprintf("none: an I/O thread of %s is %s busy. The offered load may be higher than the measured "+
 			"throughput", d.Label(threaded), text.Percent(ioThread))
-	case l.CPU >= saturated*available:
+	case l.CPU >= result.HighUtilization*available:
 		return "none: " + usage + ". The offered load may be higher than the measured throughput"
 	case l.CPU < evidence.MinCPU:
 		return "unknown: " + usage + ", which is too close to idle to extrapolate from"
