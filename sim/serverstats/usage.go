@@ -114,6 +114,7 @@ func (u *Usage) spread(series []time.Duration, from, to sim.Time, sign time.Dura
 
 // AddIOThreadBusy records that the I/O thread with the given index is busy during [from, to).
 func (u *Usage) AddIOThreadBusy(thread int, from, to sim.Time) {
+	u.Total.IOBusy += to.Sub(from)
 	u.IOThreadBusy += u.meter.overlap(from, to)
 	if thread == 0 {
 		u.ioBusy.add(from, to, u.Commands)

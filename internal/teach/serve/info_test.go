@@ -24,7 +24,12 @@ func (*lastReply) Closed(int)                      {}
 // The node counts for INFO separately from the clients and from the meters behind the report. After
 // CONFIG RESETSTAT at the end of the warm-up, they all cover the same period.
 func TestInfoAgreesWithSimulation(t *testing.T) {
-	session := &Session{File: "info.toml", Text: `warmup = "1s"
+	t.Run("one thread", func(t *testing.T) { checkInfo(t, "") })
+	t.Run("I/O threads", func(t *testing.T) { checkInfo(t, "cluster.version = 'redis-8.0'\nnode.io_threads = 4\n") })
+}
+
+func checkInfo(t *testing.T, settings string) {
+	session := &Session{File: "info.toml", Text: settings + `warmup = "1s"
 duration = "10s"
 cluster.primaries = 1
 client = { processes = 3, connections = 2 }
@@ -95,7 +100,7 @@ workload.c = { kind = "keys", keys = ["h"], type = "hash", elements = 30000, rat
 	field("db0:keys=", float64(cl.Keys.Count-len(cl.Keys.Missing)), 0)
 	field("total_net_input_bytes:", float64(usage.BytesIn), 0.01)
 	field("total_net_output_bytes:", float64(usage.BytesOut), 0.01)
-	near("CPU time", cpu(info)-cpuBefore, usage.Busy.Seconds(), 0.02)
+	near("CPU time", cpu(info)-cpuBefore, (usage.Busy + usage.IOThreadBusy).Seconds(), 0.02)
 	field("connected_clients:", 3*2+1, 0.15)
 	near("lines of CLIENT LIST", float64(strings.Count(send(0, "client list"), "id=")), 3*2+1, 0)
 }
