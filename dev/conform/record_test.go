@@ -14,8 +14,6 @@ import (
 	"hotslot/result"
 )
 
-const trustPage = "../../docs/design/trust.md"
-
 func mustRead(t *testing.T, name string) []record {
 	t.Helper()
 	records, err := readRecords("testdata/" + name + ".yaml")
@@ -59,7 +57,7 @@ func TestWrittenSchedules(t *testing.T) {
 	}
 }
 
-// At least 98% of each version's settled outcomes occur in the simulator, and the trust page has the counts.
+// At least 98% of each version's settled outcomes occur in the simulator, and the README has the counts.
 func TestRandomSchedules(t *testing.T) {
 	tier.Slow(t)
 	t.Parallel()
@@ -82,7 +80,7 @@ func TestRandomSchedules(t *testing.T) {
 			if 100*n.same < 98*settled {
 				t.Errorf("%d of %d settled outcomes occur, want at least 98%%", n.same, settled)
 			}
-			published.Check(t, trustPage,
+			published.Check(t, "README.md",
 				fmt.Sprintf("| %s | %d | %d | %d | %d |", version, settled+n.unsettled, settled, n.same, n.delayed))
 		})
 	}

@@ -1,5 +1,5 @@
 // Fullspeed compares simulated P99 latencies with those of real servers at full speed. It reads the
-// runs that the script named measure has recorded, and prints the table of errors on the trust page.
+// runs that the script named measure has recorded, and prints the table of errors in README.md.
 //
 // Usage, in this directory:
 //

@@ -22,5 +22,13 @@ func TestPublishedErrors(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	published.Check(t, "../../docs/design/trust.md", strings.Split(table(all), "\n")...)
+	rows := strings.Split(table(all), "\n")
+	published.Check(t, "README.md", rows...)
+
+	heldOut := strings.Split(strings.Trim(rows[2], "| "), " | ")
+	worstFactor := heldOut[2]
+	closeLoads, loads, _ := strings.Cut(heldOut[3], " of ")
+	published.Check(t, "../../docs/design/trust.md",
+		"at up to 70% load (held out) | factor of "+worstFactor+" |",
+		"Within 15%, with a calibration (held out) | **"+closeLoads+"** | "+loads+" |")
 }

@@ -44,7 +44,7 @@ func TestPublishedCoverage(t *testing.T) {
 			uncovered = append(uncovered, "`"+rule+"`")
 		}
 	}
-	published.Check(t, "../../docs/design/trust.md",
+	published.Check(t, "README.md",
 		fmt.Sprintf("Of the %d rules, these %d are never the expected answer: %s.",
 			len(rules), len(uncovered), strings.Join(uncovered, ", ")))
 }

@@ -16,7 +16,12 @@ import (
 	"hotslot/workloads"
 )
 
-const readme, trustPage = "../../README.md", "../../docs/design/trust.md"
+// These pages publish the results. The first has all of them, and the others summarize it.
+const (
+	resultsPage = "../cost/README.md"
+	trustPage   = "../../docs/design/trust.md"
+	readme      = "../../README.md"
+)
 
 // A benchmarkRow is one redis-benchmark measurement of redis-server 7.0.15.
 type benchmarkRow struct {
@@ -114,6 +119,9 @@ func (s *errorSummary) add(relative float64) {
 	s.highest = max(s.highest, relative)
 }
 
+// worst returns the size of the largest error.
+func (s *errorSummary) worst() float64 { return max(-s.lowest, s.highest) }
+
 // A cpuGroup is a set of benchmark rows whose errors are published together.
 type cpuGroup struct {
 	name            string
@@ -170,9 +178,12 @@ func TestServerCPU(t *testing.T) {
 		if s.cases != group.cases {
 			t.Errorf("%s: compared %d rows, want %d", group.name, s.cases, group.cases)
 		}
-		published.Check(t, trustPage, fmt.Sprintf("| %s | %d | %d | %+.0f%% to %+.0f%% |",
+		published.Check(t, resultsPage, fmt.Sprintf("| %s | %d | %d | %+.0f%% to %+.0f%% |",
 			group.name, s.cases, s.close, 100*s.lowest, 100*s.highest))
 	}
+	published.Check(t, trustPage,
+		fmt.Sprintf("with the loopback profile (held out) | %.0f%% |", 100*heldOut.worst()),
+		fmt.Sprintf("| Values of 10 KB | %.0f%% |", 100*summaries[largeValues].worst()))
 	published.Check(t, readme,
 		fmt.Sprintf("within 15%% in the %d cases that the loopback cost profile was fitted to", fittedRows.cases),
 		fmt.Sprintf("in %d of %d held-out cases. The worst errors, with 10 KB values, are %+.0f%% and %+.0f%%.",
@@ -204,7 +215,7 @@ func TestMultiKeyCPU(t *testing.T) {
 	if summary.lowest < -0.20 || summary.highest > 0.35 {
 		t.Errorf("errors are %+.0f%% to %+.0f%%, want -20%% to +35%%", 100*summary.lowest, 100*summary.highest)
 	}
-	published.Check(t, trustPage, fmt.Sprintf("In %d of %d cases, the simulated ratio is within 15%% of the "+
+	published.Check(t, resultsPage, fmt.Sprintf("In %d of %d cases, the simulated ratio is within 15%% of the "+
 		"measured median, and the errors range from %+.0f%% to %+.0f%%.",
 		summary.close, summary.cases, 100*summary.lowest, 100*summary.highest))
 }

@@ -61,7 +61,7 @@ func IsLoopback(name string) bool { return profiles[name].loopback }
 // of 3 to 1,000 bytes give the cost per byte, and a single connection gives
 // the cost of an event loop iteration. Every fitted row is within 12% of the
 // range of its two measurements. The other rows have larger errors, which
-// docs/design/trust.md lists: 10,000-byte values cost less per byte, and with 200
+// README.md lists: 10,000-byte values cost less per byte, and with 200
 // connections the model is up to 40% too low, perhaps because of cache misses.
 //
 // Eviction was measured with 16-byte keys and values of 100 to 100,000 bytes

@@ -95,8 +95,11 @@ func TestPublishedBatchJobs(t *testing.T) {
 				t.Logf("%s: %v: %s is %.2f times the real value", label, jobOf(row), measured, factor)
 			}
 		}
-		published.Check(t, trustPage,
+		published.Check(t, resultsPage,
 			fmt.Sprintf("| %s | %d | %d | %d |", label, near["p99_us"], near["p50_us"], near["keys_per_s"]))
+		if column == "keys_per_s" {
+			published.Check(t, trustPage, fmt.Sprintf("fitted to one job | %d | %d |", near["p99_us"], len(data.rows)))
+		}
 	}
 	if data.err != nil {
 		t.Fatal(data.err)

@@ -47,10 +47,10 @@ func (j *javaRecord) cell(c javaCase, metric int) string {
 	return fmt.Sprintf("%.0f, %.0f, %.0f", predicted[metric], check.Measured, check.Simulated)
 }
 
-// checkPublished checks that docs/design/trust.md shows the table and the scores of the recorded predictions.
+// checkPublished checks that resultsPage shows the table and the scores of the recorded predictions.
 func (j *javaRecord) checkPublished(t *testing.T, table string) {
 	t.Helper()
-	published.Check(t, "../../../docs/design/trust.md", table, j.score(j.predicted), j.score(j.heldOut))
+	published.Check(t, resultsPage, table, j.score(j.predicted), j.score(j.heldOut))
 }
 
 func checkPublishedLettuce(t *testing.T, r *Report) {

@@ -10,11 +10,11 @@ import (
 	"testing"
 )
 
-// checkGuide checks that the client library tables in docs/design/trust.md show the
+// checkGuide checks that the client library tables in resultsPage show the
 // measured values exactly and the current simulated values approximately.
 func checkGuide(t *testing.T, r *Report) {
 	t.Helper()
-	guide, err := os.ReadFile("../../../docs/design/trust.md")
+	guide, err := os.ReadFile(resultsPage)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -45,8 +45,8 @@ func checkGuide(t *testing.T, r *Report) {
 		cell := append(strings.Split(rows[name], "|"), "", "", "", "")[column]
 		if _, err := fmt.Sscanf(strings.ReplaceAll(cell, ",", " "), "%g %g", &measured, &simulated); err != nil ||
 			measured != c.Measured || math.Abs(simulated-c.Simulated) > max(c.AbsTolerance, 0.15*c.Simulated) {
-			t.Errorf("docs/design/trust.md has %q for %s, %s; want %.4g, %.4g",
-				cell, name, metric, c.Measured, c.Simulated)
+			t.Errorf("%s has %q for %s, %s; want %.4g, %.4g",
+				resultsPage, cell, name, metric, c.Measured, c.Simulated)
 		}
 	}
 }

@@ -12,7 +12,12 @@ import (
 	"hotslot/internal/testutil/published"
 )
 
-const readme, trustPage = "../../../README.md", "../../../docs/design/trust.md"
+// These pages publish the results. The first has all of them, and the others summarize it.
+const (
+	resultsPage = "../../validate/README.md"
+	trustPage   = "../../../docs/design/trust.md"
+	readme      = "../../../README.md"
+)
 
 // saturatedSetups are the experiments in which a node is overloaded at the end, so that the
 // cluster serves less than is offered. In the others, throughput follows from the offered load.
@@ -23,8 +28,7 @@ var saturatedSetups = []string{
 // A mitigationResult holds the two checks of one experiment.
 type mitigationResult struct{ throughput, p99 Check }
 
-// checkPublishedMitigations checks the tables and the worst errors of the mitigation
-// experiments in the README and in docs/design/trust.md.
+// checkPublishedMitigations checks the tables and the worst errors of the mitigation experiments.
 func checkPublishedMitigations(t *testing.T, r *Report) {
 	t.Helper()
 	results := mitigationResults(t, r)
@@ -32,7 +36,7 @@ func checkPublishedMitigations(t *testing.T, r *Report) {
 	for name, result := range results {
 		checkMitigationRow(
 			t,
-			trustPage,
+			resultsPage,
 			fmt.Sprintf("[%[1]s](../../testdata/scenarios/measured/%[1]s.toml)", name),
 			result,
 		)
@@ -43,13 +47,17 @@ func checkPublishedMitigations(t *testing.T, r *Report) {
 			otherP99Error = max(otherP99Error, percentError(result.p99))
 		}
 	}
-	for _, path := range []string{readme, trustPage} {
+	for _, path := range []string{readme, resultsPage} {
 		published.Check(t, path,
 			fmt.Sprintf("In the %d that saturate a node, throughput is within %.0f%% and P99 within %.0f%%.",
 				len(saturatedSetups), throughputError, saturatedP99Error),
 			fmt.Sprintf("In the other %d, throughput follows from the offered load, and P99 is within %.0f%%.",
 				len(results)-len(saturatedSetups), otherP99Error))
 	}
+	published.Check(t, trustPage,
+		fmt.Sprintf("slowed down to 1 ms per command | %.0f%% |", throughputError),
+		fmt.Sprintf("| What is its P99? | The same experiments | %.0f%% |", saturatedP99Error),
+		fmt.Sprintf("| Slowed-down nodes that keep up | %.0f%% |", otherP99Error))
 }
 
 // mitigationResults returns the results of the mitigation experiments in r by name.
