@@ -5,7 +5,7 @@
 // A [Model] holds the times. [Profile] returns a built-in model, and a [Spec]
 // is a profile with a scenario's overrides. The profiles are derived from
 // measurements of redis-server 7.0.15, which are in testdata, and from published
-// benchmarks. See docs/design/costs.md.
+// benchmarks. See sim/cost/README.md.
 //
 // The model leaves out contention with other processes for memory bandwidth.
 package cost

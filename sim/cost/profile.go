@@ -134,7 +134,7 @@ func redis7015() Model {
 }
 
 // network returns the model of a node in a public cloud. It differs from
-// redis7015 in four ways, each derived in docs/design/costs.md: socket calls
+// redis7015 in four ways, each derived in sim/cost/README.md: socket calls
 // go through a network card, looking up a key or sharing a buffer with an I/O thread
 // misses the CPU cache, the thread wakes up with cold caches, and the machine pauses
 // it briefly.
