@@ -2,9 +2,9 @@
 //
 //	importorder docs/design/architecture.md
 //
-// Run it in the root of the repository, as "make lint" does. The map consists of the table rows that
-// start with the directory of a package, such as "| `sim/node` |". Every package must have exactly one
-// row, and may import only the packages in later rows. Tests may import any package.
+// Run it in the root of the repository, as "make lint" does. The map consists of the table rows that name
+// a layer and list its packages, such as "| Servers | `sim/node`, `sim/cost` |". Every package must be listed exactly
+// once, and may import only the packages after it. Tests may import any package.
 package main
 
 import (
@@ -36,7 +36,7 @@ func main() {
 }
 
 var (
-	packageRow = regexp.MustCompile("(?m)^\\| `([a-z0-9/.]+)` \\|")
+	layerRow   = regexp.MustCompile("(?m)^\\| [^|\n]+ \\| `([a-z0-9/.`, ]+)` \\|$")
 	moduleLine = regexp.MustCompile(`(?m)^module (\S+)`)
 )
 
@@ -50,25 +50,28 @@ func check(repo fs.FS, page string) (problems []string, err error) {
 	if err != nil {
 		return nil, err
 	}
-	row := map[string]int{}
-	for i, match := range packageRow.FindAllStringSubmatch(string(text), -1) {
-		dir := match[1]
+	var order []string
+	for _, match := range layerRow.FindAllStringSubmatch(string(text), -1) {
+		order = append(order, strings.Split(match[1], "`, `")...)
+	}
+	position := map[string]int{}
+	for i, dir := range order {
 		if _, exists := imports[dir]; !exists {
-			problems = append(problems, dir+" has a row but is not a package. Remove the row")
+			problems = append(problems, dir+" is listed but is not a package. Remove it")
 		}
-		if _, repeated := row[dir]; repeated {
-			problems = append(problems, dir+" has two rows. Remove one")
+		if _, repeated := position[dir]; repeated {
+			problems = append(problems, dir+" is listed twice. Remove one")
 		}
-		row[dir] = i
+		position[dir] = i
 	}
 	for _, dir := range slices.Sorted(maps.Keys(imports)) {
-		if _, listed := row[dir]; !listed {
-			problems = append(problems, dir+" has no row. Add one above the packages that it imports")
+		if _, listed := position[dir]; !listed {
+			problems = append(problems, dir+" is not listed. Add it before the packages that it imports")
 			continue
 		}
 		for _, imported := range slices.Sorted(maps.Keys(imports[dir])) {
-			if i, listed := row[imported]; listed && i < row[dir] {
-				problems = append(problems, fmt.Sprintf("%s: %s imports %s, which is listed above it",
+			if i, listed := position[imported]; listed && i < position[dir] {
+				problems = append(problems, fmt.Sprintf("%s: %s imports %s, which is listed before it",
 					imports[dir][imported], dir, imported))
 			}
 		}

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"slices"
 	"strings"
 	"testing"
 	"testing/fstest"
@@ -17,15 +18,15 @@ func TestCheck(t *testing.T) {
 	}
 	for order, want := range map[string]string{
 		"app . low":      "",
-		"app low .":      "root.go:1:19: . imports low, which is listed above it",
-		". app low":      "app/app_js.go:1:28: app imports ., which is listed above it",
-		"app .":          "low has no row. Add one above the packages that it imports",
-		"app . low gone": "gone has a row but is not a package. Remove the row",
-		"app . low low":  "low has two rows. Remove one",
+		"app low .":      "root.go:1:19: . imports low, which is listed before it",
+		". app low":      "app/app_js.go:1:28: app imports ., which is listed before it",
+		"app .":          "low is not listed. Add it before the packages that it imports",
+		"app . low gone": "gone is listed but is not a package. Remove it",
+		"app . low low":  "low is listed twice. Remove one",
 	} {
-		page := "| Package | Purpose |\n"
-		for dir := range strings.FieldsSeq(order) {
-			page += "| `" + dir + "` | text |\n"
+		page := "| Layer | Packages |\n"
+		for layer := range slices.Chunk(strings.Fields(order), 2) {
+			page += "| A layer | `" + strings.Join(layer, "`, `") + "` |\n"
 		}
 		repo["map.md"] = &fstest.MapFile{Data: []byte(page)}
 		problems, err := check(repo, "map.md")
