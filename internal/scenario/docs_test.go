@@ -14,12 +14,19 @@ import (
 // pages returns the text of each documentation page.
 func pages(t *testing.T) map[string]string {
 	t.Helper()
-	files, err := filepath.Glob("../../docs/*/*.md")
-	if err != nil {
-		t.Fatal(err)
+	var files []string
+	for _, pattern := range []string{
+		"README.md", "CONTRIBUTING.md", "docs/README.md", "docs/*/*.md",
+		"dev/*.md", "dev/*/README.md", "sim/*/README.md", "internal/*/*/README.md",
+	} {
+		matches, err := filepath.Glob("../../" + pattern)
+		if len(matches) == 0 {
+			t.Fatalf("no page matches %s: %v", pattern, err)
+		}
+		files = append(files, matches...)
 	}
 	texts := map[string]string{}
-	for _, file := range append(files, "../../README.md", "../../CONTRIBUTING.md", "../../docs/README.md") {
+	for _, file := range files {
 		data, err := os.ReadFile(file)
 		if err != nil {
 			t.Fatal(err)
