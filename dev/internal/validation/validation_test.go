@@ -1,12 +1,14 @@
 package validation
 
 import (
+	"fmt"
 	"reflect"
 	"slices"
 	"strings"
 	"testing"
 	"time"
 
+	"hotslot/internal/testutil/published"
 	"hotslot/internal/testutil/tier"
 	"hotslot/sim/cost"
 )
@@ -34,6 +36,12 @@ func TestAgainstRealServers(t *testing.T) {
 	if len(r.Comparisons) != comparisons || len(r.Checks) != checks {
 		t.Errorf("unexpected totals: %d comparisons and %d checks", len(r.Comparisons), len(r.Checks))
 	}
+}
+
+func TestPublishedComparisonCounts(t *testing.T) {
+	published.Check(t, trustPage,
+		fmt.Sprintf("| %d |\n| And with Sentinel?", len(Shipped().Designs())*int(Phases)),
+		fmt.Sprintf("| %d |\n| How does a cluster end up", 2*len(sentinelPhases)-1))
 }
 
 // The test is sensitive enough to detect a small timing error or one wrong constant.
