@@ -86,22 +86,24 @@ func (r *Run) backlogGrowsSince(of *group, from sim.Time) bool {
 	g.recorders = slices.DeleteFunc(slices.Clone(g.recorders), isClosedLoop)
 	first, _ := span.Between(from, span.To)
 	started, inFlight := float64(g.started(from, span.To)), g.inFlight(span)
-	// The last sample alone may catch a burst at a height that fell between the samples of all earlier ones.
-	lastBucket := inFlight[span.IntervalAt(max(from, span.To.Add(-span.Bucket))):]
-	final := slices.Min(lastBucket) - int64(g.stranded)
+	final := inFlight[len(inFlight)-1] - int64(g.stranded)
 	growth := float64(final - inFlight[first])
 	faults, _ := r.faults()
 	endsDuringFailover := len(faults) > 0 && r.cl.Outage.Uncovered > 0
 	if growth <= max(slight*started, math.Sqrt(started)) || endsDuringFailover {
 		return false
 	}
+	// The last sample may catch a burst at a height that fell between the samples of all earlier ones. An earlier
+	// backlog therefore only has to match the part of this one that has lasted for a whole bucket.
+	lastBucket := inFlight[span.IntervalAt(max(from, span.To.Add(-span.Bucket))):]
+	lasting := slices.Min(lastBucket) - int64(g.stranded)
 	peak, outsideOutages := int64(0), g.without(r.outages())
 	for i := span.IntervalAt(span.From); i < span.Intervals(); i++ {
 		n := inFlight[i]
 		if !outsideOutages.skips(g.recorders[0], i) {
 			peak = max(peak, n)
 		}
-		if peak >= final && n < final/4 { // Under overload, each batch of replies lowers it by up to a half.
+		if peak >= lasting && n < final/4 { // Under overload, each batch of replies lowers it by up to a half.
 			return false
 		}
 	}

@@ -92,6 +92,19 @@ workload.w = { kind = "keys", keys = "k", rate = "500/s", steps = [{ at = "100s"
 	}
 }
 
+// In a short run, the backlog of a slight overload is large enough to count only at the very end.
+func TestSlightOverloadInAShortRun(t *testing.T) {
+	s := runFor(t, "1s", `
+seed = 2
+cluster.primaries = 1
+node.costs = { profile = "round-100k", speed = 0.01 }
+workload.w = { kind = "keys", keys = "k", rate = "1070/s" }
+`).Strategies[0]
+	if !s.Overloaded {
+		t.Error("a node that serves about 1,000 ops/s is not overloaded")
+	}
+}
+
 // Ten consumers take 100 jobs per second. The backlog grows too slowly for the run to show it.
 func TestConsumersMustKeepUp(t *testing.T) {
 	const queue = `kind = "queue", keys = "q", consumers = 10, processing_time = "100ms", `
