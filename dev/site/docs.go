@@ -30,7 +30,8 @@ func (s site) addDocs(repository fs.FS) error {
 	s[frontPage] = string(front)
 	// The front page and the footer link to these files, or to files that the index leads to.
 	for _, name := range []string{
-		docsIndex, "CHANGELOG.md", "LICENSE", "docs/images/hot-counter-throughput.svg", "docs/images/hot-counter-p99.svg",
+		docsIndex, "CHANGELOG.md", "LICENSE",
+		"docs/images/hot-counter-throughput.svg", "docs/images/hot-counter-p99.svg",
 	} {
 		if _, err := s.addFile(repository, name); err != nil {
 			return err

@@ -31,8 +31,8 @@ func (s site) addInteractivePages(examples []string, scratch string) error {
 	}
 	for _, example := range examples {
 		dir := filepath.Join(scratch, example)
-		err := s.addPage(example+".html", filepath.Join(dir, "report.html"), "run", example, "--interactive", "--out", dir)
-		if err != nil {
+		report := filepath.Join(dir, "report.html")
+		if err := s.addPage(example+".html", report, "run", example, "--interactive", "--out", dir); err != nil {
 			return err
 		}
 		if err := s.linkExample(example); err != nil {

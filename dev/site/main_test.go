@@ -18,7 +18,8 @@ import (
 func TestLinksAreFollowed(t *testing.T) {
 	repository := fstest.MapFS{
 		"docs/a.md": {
-			Data: []byte("[b](b.md#top) [file](../.ci/x.toml) [dir](../.ci) [home](../README.md#install) [w](https://w)"),
+			Data: []byte("[b](b.md#top) [file](../.ci/x.toml) [dir](../.ci) " +
+				"[home](../README.md#install) [w](https://w)"),
 		},
 		"docs/b.md":  {Data: []byte("[back](a.md)")},
 		"docs/c.md":  {Data: []byte("[gone](d.md)")},
