@@ -31,6 +31,7 @@ const SAMPLE_PAGES = [
   "docs/examples/capacity-review/review.html",
   "scenarios/hot-counter.toml.html",
   "hot-counter.html",
+  "learn.html",
 ];
 
 /** Returns the file that the server sends for a path, or undefined if there is none. */
@@ -97,9 +98,21 @@ async function violationsOf(page) {
   return await accessibilityViolations(page);
 }
 
-test("every page can be reached, and has no broken link or script error", async () => {
+/** Returns the anchors and the addresses in the markup of a page, without rendering it. It runs in the browser. */
+async function parsePage(url) {
+  const parsed = new DOMParser().parseFromString(await (await fetch(url)).text(), "text/html");
+  const select = (selector) => [...parsed.querySelectorAll(selector)];
+  // The routes within the lessons have tests of their own.
+  const links = select("[href]:not(#course [href^='#']), [src]");
+  return {
+    ids: select("[id], [data-lesson]").map((element) => element.id || element.dataset.lesson),
+    addresses: links.map((link) => new URL(link.getAttribute("href") ?? link.getAttribute("src"), url).href),
+  };
+}
+
+test("every page can be reached, and has no broken link", async () => {
   const page = await open(LAPTOP);
-  const anchors = new Map(); // The anchors of each page that has been visited.
+  const anchors = new Map(); // The anchors of each page that has been read.
   const links = new Map([[`${root}index.html`, "the start"]]); // Each address, and a page that links to it.
   for (const [link, source] of links) {
     const { origin, pathname, hash } = new URL(link);
@@ -107,16 +120,10 @@ test("every page can be reached, and has no broken link or script error", async 
     assert.ok(file, `${source} links to ${link}`);
     if (!file.endsWith(".html")) continue;
     if (!anchors.has(file)) {
-      await visit(page, pathname);
-      const names = await page.$$eval("[id], [data-lesson]", (all) =>
-        all.map((e) => e.id || e.dataset.lesson),
-      );
-      anchors.set(file, names);
-      for (const href of await page.$$eval("a[href]", (all) => all.map((a) => a.href))) {
-        // The routes within the lessons have tests of their own.
-        const isRoute = href.startsWith(`${root}learn.html#`) && pathname.endsWith("/learn.html");
-        if (href.startsWith(origin) && !isRoute && !links.has(href)) links.set(href, pathname);
-      }
+      const { ids, addresses } = await page.evaluate(parsePage, origin + pathname);
+      anchors.set(file, ids);
+      for (const address of addresses)
+        if (address.startsWith(origin) && !links.has(address)) links.set(address, pathname);
     }
     assert.ok(!hash || anchors.get(file).includes(hash.slice(1)), `${source} links to ${link}`);
   }
@@ -127,7 +134,7 @@ test("every page can be reached, and has no broken link or script error", async 
   );
 });
 
-test("pages are accessible and fit the window, on a laptop and on a phone", async () => {
+test("pages have no script error, are accessible and fit the window, on a laptop and a phone", async () => {
   const problems = [];
   for (const device of [LAPTOP, DARK_PHONE]) {
     const page = await open(device);
@@ -138,6 +145,7 @@ test("pages are accessible and fit the window, on a laptop and on a phone", asyn
         found.push("too wide");
       problems.push(...found.map((problem) => `${name} at ${device.viewport.width} px: ${problem}`));
     }
+    await page.close();
   }
   assert.deepEqual(problems, []);
 });
@@ -167,7 +175,7 @@ test("an example and its lesson lead to each other, and share the engine", async
   await page.locator("[data-lesson=counter] .report").click();
   await page.locator("#page #headline", { hasText: /\w/ }).waitFor(); // The engine has simulated this report.
   await page.goBack();
-  await page.getByRole("link", { name: "Explore a larger example" }).click();
+  await page.locator("[data-lesson=counter]").getByRole("link", { name: "Explore a larger example" }).click();
   await page.waitForURL(/hot-counter\.html/);
   await page.locator("html[data-engine=ready]").waitFor();
 
