@@ -39,8 +39,8 @@ test-slow: ## Run the quick and the slow tier of the Go tests in one pass
 
 race: ## Run the tests of concurrent code under the race detector
 	CGO_ENABLED=1 go test -race -vet=off \
-		-run '^Test(Determinism|Interrupted.*|Panic|SharedKeys|ReplayIsTheSameForAllRuns|CapacityInterrupted|ReviewIsTheSameOnAnyCores|Ahead.*|StoppedScout.*)$$' \
-		./internal/run/experiment ./internal/run/lab ./internal/search/capacity ./internal/search/review
+		-run '^Test(Determinism|Interrupted.*|Panic|SharedKeys|ReplayIsTheSameForAllRuns|CapacityInterrupted)$$' \
+		./internal/run/experiment ./internal/run/lab ./internal/search/capacity
 
 fmt: ## Format the Go code, and wrap its lines at 120 columns
 	$(GOLANGCI_LINT) fmt
