@@ -40,8 +40,8 @@ func (s site) addDocs(repository fs.FS) error {
 	return nil
 }
 
-// addFile adds a file of the repository, and returns its path on the site. A text file that is not Markdown
-// becomes a page that shows it. The path is empty for a directory, which the site cannot show.
+// addFile adds a repository file to the site and returns its path there, or "" for a directory. Lesson sources and
+// files other than Markdown and images are rendered as code listings.
 func (s site) addFile(repository fs.FS, name string) (string, error) {
 	if name == "README.md" {
 		return frontPage, nil

@@ -7,7 +7,7 @@ import (
 	"hotslot/result"
 )
 
-// keptAsItIs returns a review whose plan is today's cluster, which has not been run under the highest demand.
+// keptAsItIs returns a review that recommends no change and has no run of today's cluster at the highest demand.
 func keptAsItIs() *result.Review {
 	today := &result.Cell{
 		Name:   "today",

@@ -187,7 +187,7 @@ func (b *builder) build(ctx context.Context) (err error) {
 // headingSyntax splits a heading into its title and the name, if any, that follows it as in "Title {#name}".
 var headingSyntax = regexp.MustCompile(`(?s)^(.*?)(?:\s+\{#([\w-]+)\})?$`)
 
-// beginStep adds a step with the given heading. Unless that names the step, the name is made from its title.
+// beginStep adds a step with the given heading. If the heading has no {#name}, the name is derived from its title.
 func (b *builder) beginStep(heading string) error {
 	match := headingSyntax.FindStringSubmatch(heading)
 	words := strings.FieldsFunc(match[1], func(r rune) bool { return !unicode.IsLetter(r) && !unicode.IsDigit(r) })
