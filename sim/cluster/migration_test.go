@@ -12,6 +12,7 @@ import (
 	"hotslot/sim"
 	"hotslot/sim/client"
 	"hotslot/sim/fault"
+	"hotslot/sim/keyspace"
 	"hotslot/sim/migration"
 	"hotslot/sim/operator"
 	"hotslot/sim/slots"
@@ -193,4 +194,29 @@ func TestMigrationRoundTrips(t *testing.T) {
 			t.Errorf("%d round trips for %d keys, want %d for %d", trips, m.Keys, want, keys)
 		}
 	}
+}
+
+// The keys that a sample leaves out take memory only on the node that has their slot.
+func TestUnsampledKeysFollowTheirSlot(t *testing.T) {
+	const weight, value = 1000, 1000
+	m := migrationSpec{slots: []slots.Range{{First: 7, Last: 7}}, keys: 10, value: value,
+		tool: migration.Tool{Batch: 10, Timeout: time.Minute}}
+	c := m.config()
+	c.Node.Maxmemory = 100e6
+	c.Keys.Samples = []keyspace.Sample{{End: wire.Key(m.keys), Weight: weight}}
+	for _, slot := range []slots.Slot{8, 8000, 16000} { // one for each primary
+		addKey(&c, slot)
+	}
+	cl := New(c)
+	checkOwner := func(owner int) {
+		t.Helper()
+		for i := range cl.Nodes {
+			if bytes := cl.DataBytes(i); (bytes > float64(m.keys*weight*value)) != (i == owner) {
+				t.Errorf("primary %d uses %.0f bytes while primary %d has the slot", i, bytes, owner)
+			}
+		}
+	}
+	checkOwner(0)
+	runMigration(t, cl)
+	checkOwner(1)
 }

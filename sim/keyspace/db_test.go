@@ -142,8 +142,7 @@ func TestAccountingErrors(t *testing.T) {
 
 // fill is [Fill] for callers that have not computed the required memory.
 func fill(nodes []*DB, view *slots.Table) {
-	_, required := nodes[0].RequiredMemory(view)
-	Fill(nodes, view, required)
+	Fill(nodes, view, nodes[0].RequiredMemory())
 }
 
 // Growing the sets of millions of keys would take much of a short run.

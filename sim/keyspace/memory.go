@@ -143,8 +143,8 @@ func (k *Keys) ranks() []uint16 {
 // that cannot hold all of its keys gets those that fit; see [Keys.ranks]. A value larger than
 // maxmemory is loaded anyway and stays until a command triggers its eviction, as if
 // maxmemory had just been lowered. The nodes slice is indexed by node ID and includes
-// replicas, and required is the second result of [Keys.RequiredMemory].
-func Fill(nodes []*DB, view *slots.Table, required []int64) {
+// replicas, and required is the result of [Keys.RequiredMemory].
+func Fill(nodes []*DB, view *slots.Table, required *Needs) {
 	k := nodes[0].Keys
 	reserve(nodes, view)
 	each := func(f func(id slots.Owner, db *DB, key wire.Key)) {
@@ -162,7 +162,7 @@ func Fill(nodes []*DB, view *slots.Table, required []int64) {
 	rankBytes := make([][]int64, len(nodes)) // bytes of keys in each rank; nil if all keys fit
 	allFit := true
 	for i, db := range nodes {
-		if i < len(required) && required[i] > db.Memory.Maxmemory {
+		if required.Of(view, slots.Owner(i)).Simulated > db.Memory.Maxmemory {
 			rankBytes[i] = make([]int64, numRanks)
 			allFit = false
 		}

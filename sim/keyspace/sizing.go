@@ -1,8 +1,6 @@
 package keyspace
 
 import (
-	"slices"
-
 	"hotslot/sim/slots"
 	"hotslot/sim/wire"
 )
@@ -36,21 +34,35 @@ func (k *Keys) RealKeys() []float64 {
 	return counts
 }
 
-// RequiredMemory returns the bytes that each primary needs to hold its initial keys,
-// regardless of maxmemory. The first result extrapolates sampled keys to the full
-// population; the second counts only simulated keys.
-func (k *Keys) RequiredMemory(owners *slots.Table) (all, simulated []int64) {
-	primaries := int(slices.Max(owners[:])) + 1
-	total, actual := make([]int64, primaries), make([]int64, primaries)
-	inSlot := make([]int64, slots.Count)
+// A Need is the memory that some of the initial keys need, in bytes and regardless of maxmemory.
+type Need struct {
+	All       int64 // with sampled keys extrapolated to the full population
+	Simulated int64 // only for the keys that are simulated
+}
+
+// Needs holds the [Need] of each slot.
+type Needs [slots.Count]Need
+
+// Of returns the sum for the slots of a primary, which is zero for [slots.None].
+func (n *Needs) Of(owners *slots.Table, primary slots.Owner) (sum Need) {
+	if primary == slots.None {
+		return sum
+	}
+	for slot := range slots.In(slots.Ranges(owners, primary)...) {
+		sum.All += n[slot].All
+		sum.Simulated += n[slot].Simulated
+	}
+	return sum
+}
+
+// RequiredMemory returns the memory that each slot needs to hold its initial keys.
+func (k *Keys) RequiredMemory() *Needs {
+	needs, inSlot := new(Needs), make([]int64, slots.Count)
 	count := func(key wire.Key, sign int64) {
-		owner, size := owners[k.SlotOf(key)], sign*(k.SizeOf(key)+k.ttlBytes(key))
-		if owner == slots.None {
-			return
-		}
-		inSlot[k.SlotOf(key)] += sign
-		actual[owner] += size
-		total[owner] += int64(float64(size) * k.WeightOf(key))
+		slot, size := k.SlotOf(key), sign*(k.SizeOf(key)+k.ttlBytes(key))
+		inSlot[slot] += sign
+		needs[slot].Simulated += size
+		needs[slot].All += int64(float64(size) * k.WeightOf(key))
 	}
 	for key := range wire.Key(k.Count) {
 		count(key, 1)
@@ -60,9 +72,9 @@ func (k *Keys) RequiredMemory(owners *slots.Table) (all, simulated []int64) {
 	}
 	for slot, keys := range inSlot {
 		if keys > 0 {
-			actual[owners[slot]] += k.Slot
-			total[owners[slot]] += k.Slot
+			needs[slot].Simulated += k.Slot
+			needs[slot].All += k.Slot
 		}
 	}
-	return total, actual
+	return needs
 }

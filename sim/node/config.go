@@ -43,8 +43,6 @@ type Config struct {
 	// ExtraData is the number of bytes in the whole cluster that belong to no workload. Every slot holds an
 	// equal part, which is never evicted.
 	ExtraData int64
-	// UnsampledData is the number of bytes on each primary that stand for the keys left out of a sample.
-	UnsampledData int64
 }
 
 // Replication holds the settings for replication and snapshots. Most of them matter only

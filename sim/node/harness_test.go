@@ -168,8 +168,7 @@ func newHarness(t testing.TB, s setup) *harness {
 		dbs = append(dbs, n.DB())
 	}
 	if s.Maxmemory > 0 {
-		_, required := dbs[0].RequiredMemory(h.nodes[0].SlotMap())
-		keyspace.Fill(dbs, h.nodes[0].SlotMap(), required)
+		keyspace.Fill(dbs, h.nodes[0].SlotMap(), dbs[0].RequiredMemory())
 	}
 	return h
 }

@@ -45,6 +45,8 @@ type Shared struct {
 	Keys     *keyspace.Keys // all keys that clients use
 	Scripts  []wire.Script  // see [wire.Op.Count]
 
+	Needs *keyspace.Needs // of Keys; needed if they are a sample
+
 	Queues *queue.Registry // nil unless a workload has consumers
 
 	Processes   int           // number of client processes

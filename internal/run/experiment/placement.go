@@ -51,13 +51,8 @@ func SlotContents(s *scenario.Settings, cache *workloads.Cache) (counts []float6
 		return nil, nil, err
 	}
 	keys := keyspace.Keys{Dataset: p.keys, Overhead: cluster.MemoryOverhead(s.Cluster.Behavior().Memory, true)}
-	var ownerPerSlot slots.Table
-	for slot := range ownerPerSlot {
-		ownerPerSlot[slot] = slots.Owner(slot)
-	}
-	sizes, _ = keys.RequiredMemory(&ownerPerSlot)
-	for slot := range sizes {
-		sizes[slot] += s.Cluster.ExtraData / slots.Count
+	for _, need := range keys.RequiredMemory() {
+		sizes = append(sizes, need.All+s.Cluster.ExtraData/slots.Count)
 	}
 	return keys.RealKeys(), sizes, nil
 }
