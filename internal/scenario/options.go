@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"hotslot/internal/patch"
+	"hotslot/internal/text"
 	"hotslot/result"
 	"hotslot/sim"
 	"hotslot/sim/client"
@@ -42,11 +43,13 @@ func (s *Settings) LibraryOptions(changes, defaults patch.Patch) (lines, lacking
 	if s.Client.Library == "" {
 		return nil, nil
 	}
+	var shared, own, owners []string // The options for some workloads come last, after their names.
 	for _, c := range changes {
-		option, ok := s.LibraryOption(c.Path)
-		if ok {
-			for line := range strings.SplitSeq(s.optionsHeading()+"\n"+option, "\n") {
-				lines = appendNew(lines, line)
+		if option, ok := s.LibraryOption(c.Path); ok {
+			if keys := c.Path.Keys(); keys[0] == "workload" {
+				own, owners = append(own, option), appendNew(owners, keys[1])
+			} else {
+				shared = append(shared, option)
 			}
 			continue
 		}
@@ -55,7 +58,24 @@ func (s *Settings) LibraryOptions(changes, defaults patch.Patch) (lines, lacking
 			lacking = appendNew(lacking, string(c.Path))
 		}
 	}
+	if shared == nil && own == nil {
+		return nil, lacking
+	}
+	heading := s.optionsHeading()
+	if own != nil && len(owners) < len(s.Workloads) {
+		shared = append(shared, commentMarker(heading)+" only for "+text.List(owners)+
+			"; use a separate client if the others would be affected")
+	}
+	for line := range strings.SplitSeq(strings.Join(slices.Concat([]string{heading}, shared, own), "\n"), "\n") {
+		lines = appendNew(lines, line)
+	}
 	return lines, lacking
+}
+
+// commentMarker returns what begins a comment in the language of a library with the given heading, which may be empty.
+func commentMarker(heading string) string {
+	marker, _, _ := strings.Cut(heading, " ")
+	return cmp.Or(marker, "//")
 }
 
 // headingKey is the entry of options.txt that says where the options of a library go.

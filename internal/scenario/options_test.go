@@ -98,6 +98,7 @@ func TestLibraryOption(t *testing.T) {
 
 // The lines of several options can be pasted together: none is repeated, and none undoes another.
 func TestOptionsCombine(t *testing.T) {
+	const secondWorkload = `workload.other={ kind = "keys", keys = "other", rate = "1/s" }`
 	for changes, want := range map[string][]string{
 		"node-redis; client.when_disconnected=connect; client.retry_backoff=1s; client.retry_backoff_max=4s": {
 			"options.defaults = { ...options.defaults, disableOfflineQueue: true };",
@@ -118,6 +119,17 @@ func TestOptionsCombine(t *testing.T) {
 			"options.ConnWriteTimeout = 1 * time.Second",
 			"// call DoCache instead of Do",
 			"// pass 5 * time.Second to DoCache as the TTL",
+		},
+		"go-redis; workload.w.read_from=replica": {"options.ReadOnly = true"},
+		"go-redis; workload.w.read_from=replica; client.connections=9; " + secondWorkload: {
+			"options.PoolSize = 9",
+			"// only for w; use a separate client if the others would be affected",
+			"options.ReadOnly = true",
+		},
+		"redis-py; workload.w.read_from=replica; " + secondWorkload: {
+			"# arguments of the client or, if you pass it a connection_pool, of that pool",
+			"# only for w; use a separate client if the others would be affected",
+			"load_balancing_strategy=LoadBalancingStrategy.RANDOM_REPLICA,",
 		},
 		"jedis; client.timeout=1s; client.deadline=3s": {
 			"clientConfigBuilder.socketTimeoutMillis(1000);",
