@@ -252,9 +252,10 @@ const (
 // A Sensitivity is an input that the scenario does not state or that is a forecast, with what follows if it is wrong.
 type Sensitivity struct {
 	Assumption
-	// Cell is the plan under its highest demand, if the input is as [Assumption.Worse] says. It is nil if that was not
-	// run.
-	Cell *Cell `json:"cell,omitempty"`
+	// Cell is the plan in one phase, if the input is as [Assumption.Worse] says. The peak is run first, and then the
+	// phases that use the most of each resource, until one misses. Cell is nil if none was run.
+	Cell  *Cell `json:"cell,omitempty"`
+	Phase int   `json:"phase"` // that of Cell, as an index in [Review.Phases]
 	// Needed is the smallest cluster like it that passes then. It is nil if Cell does, or if there is none.
 	Needed *Cell `json:"needed,omitempty"`
 }

@@ -315,7 +315,7 @@ func (v *review) consequence(a result.Sensitivity) string {
 	case a.Needed == nil:
 		return v.describeMiss(a.Cell)
 	}
-	clause := fmt.Sprintf("%s needs %s instead of %d", text.Uncapitalize(v.peakName()),
+	clause := fmt.Sprintf("%s needs %s instead of %d", text.Uncapitalize(v.phaseName(v.Phases[a.Phase])),
 		text.Plural(a.Needed.Design.Shards, "shard"), a.Cell.Design.Shards)
 	if v.Headroom > 0 {
 		clause += " to keep its headroom"
@@ -325,11 +325,16 @@ func (v *review) consequence(a result.Sensitivity) string {
 
 // peakName returns the name of the time with the highest demand.
 func (v *review) peakName() string {
+	return v.phaseName(result.Phase{IsSale: v.Forecast.SaleHours > 0, Month: v.Forecast.Months})
+}
+
+// phaseName returns the name of the busiest time in a phase.
+func (v *review) phaseName(p result.Phase) string {
 	switch f := &v.Forecast; {
-	case f.SaleHours > 0:
+	case p.IsSale:
 		return "The sale"
 	case f.Grows():
-		return fmt.Sprint("Month ", f.Months)
+		return fmt.Sprint("Month ", p.Month)
 	case f.Start != v.Today.Now.Demand:
 		return "The new peak"
 	}

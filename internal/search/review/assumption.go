@@ -22,13 +22,15 @@ import (
 // An assumption is an input that the user has not stated or cannot know, with the unfavorable end of its range.
 type assumption struct {
 	result.Assumption
-	set    patch.Patch   // the settings at that end; may be nil
-	demand result.Demand // the highest demand at that end; zero if it is the same
+	set    patch.Patch    // the settings at that end; may be nil
+	phases []result.Phase // the demand at that end; nil if it is the same
 
-	cell, needed *cell // see [result.Sensitivity]
+	// See [result.Sensitivity].
+	cell, needed *cell
+	phase        int
 }
 
-// varyAssumptions lists the assumptions, and measures the peak of the plan at the unfavorable end of each.
+// varyAssumptions lists the assumptions, and measures the plan at the unfavorable end of each.
 func (r *reviewer) varyAssumptions(ctx context.Context) error {
 	peak := duty{r.today, peakOf(r.phases)}
 	if r.plan != nil {
@@ -44,7 +46,7 @@ func (r *reviewer) varyAssumptions(ctx context.Context) error {
 	r.assumptions = slices.DeleteFunc(all, func(a assumption) bool { return a.Name == "" })
 	for i := range r.assumptions {
 		if a := &r.assumptions[i]; a.Worse != "" && r.plan != nil {
-			if err := r.vary(ctx, a, peak); err != nil {
+			if err := r.vary(ctx, a); err != nil {
 				return err
 			}
 		}
@@ -52,29 +54,59 @@ func (r *reviewer) varyAssumptions(ctx context.Context) error {
 	return nil
 }
 
-// vary sets the cells of an assumption about the given duty.
-func (r *reviewer) vary(ctx context.Context, a *assumption, s duty) (err error) {
-	if a.set != nil {
-		s.approach, err = r.with(s.approach, change{Set: a.set})
-		if err != nil || r.node(s.approach, s.machine) == nil {
-			return nil // The extreme does not suit the scenario, as writes do not suit some types of keys.
+// vary sets the cells of an assumption, for the first of the plan's tightest stages that it breaks.
+func (r *reviewer) vary(ctx context.Context, a *assumption) error {
+	phases := r.phases
+	if a.phases != nil {
+		phases = a.phases
+	}
+	for _, s := range r.tightestStages(phases) {
+		d, demand := s.design, phases[s.last].Demand
+		if a.set != nil {
+			var err error
+			d.approach, err = r.with(d.approach, change{Set: a.set})
+			if err != nil || r.node(d.approach, d.machine) == nil {
+				return nil // The extreme does not suit the scenario, as writes do not suit some types of keys.
+			}
+		}
+		c, err := r.measure(ctx, d, demand, capacity.Plain)
+		if err != nil || c.checks == nil {
+			return err
+		}
+		a.cell, a.phase = c, s.last
+		if c.hasMissed() {
+			a.needed, err = r.resize(ctx, c.duty)
+		}
+		if !c.checks.Passed() {
+			return err
 		}
 	}
-	demand := cmp.Or(a.demand, s.Demand)
-	c, err := r.measure(ctx, s.design, demand, capacity.Plain)
-	if err != nil || c.checks == nil {
-		return err
+	return nil
+}
+
+// tightestStages returns the peak of the plan, followed by each other stage that would use the most of some resource
+// in the given phases. A plan takes its steps late, so an early stage can have less to spare than the peak.
+func (r *reviewer) tightestStages(phases []result.Phase) []stage {
+	all := []stage{*r.plan.peak()}
+	for resource := range result.NodeResources {
+		use := func(s stage) float64 { return r.predict(s.design, phases[s.last].Demand)[resource] }
+		tightest := slices.MaxFunc(r.plan.stages, func(a, b stage) int { return cmp.Compare(use(a), use(b)) })
+		if use(tightest) > use(all[0]) && !slices.Contains(all, tightest) {
+			all = append(all, tightest)
+		}
 	}
-	if a.cell = c; !c.hasMissed() {
-		return nil
-	}
-	phase := result.Phase{Demand: demand, Hours: scenario.HoursPerMonth}
-	q := question{families: []family{s.family}, phases: []result.Phase{phase}, replacesToday: true}
+	return all
+}
+
+// resize returns the cell of the smallest cluster in the family of d that serves its demand, or nil if there is none.
+func (r *reviewer) resize(ctx context.Context, d duty) (*cell, error) {
+	phase := result.Phase{Demand: d.Demand, Hours: scenario.HoursPerMonth}
+	q := question{families: []family{d.family}, phases: []result.Phase{phase}, replacesToday: true}
 	p, err := r.search(ctx, q, capacity.Plain)
-	if p != nil {
-		a.needed = r.find(p.stages[0].design, demand)
+	if p == nil {
+		return nil, err
 	}
-	return err
+	return r.find(p.stages[0].design, d.Demand), err
 }
 
 // higherDemand returns the assumption that the forecast is right.
@@ -91,15 +123,21 @@ func (r *reviewer) higherDemand() assumption {
 			load, data := text.Share.Short(f.LoadGrowth), text.Share.Short(f.DataGrowth)
 			a.Worse = load + " growth in load and " + data + " in data"
 		}
-		a.demand = peakOf(r.phasesOf(f))
+		a.phases = r.phasesOf(f)
 		return a
 	}
 	a.Value, a.Worse = text.Factor(peak.Load)+" today's load", text.Percent(higher-1)+" more load"
-	a.demand = result.Demand{Load: lab.RoundLoad(higher * peak.Load), Data: peak.Data}
+	worse := result.Demand{Load: lab.RoundLoad(higher * peak.Load), Data: peak.Data}
 	if canGrowData(r.scenario) {
 		a.Value += " and " + text.Factor(peak.Data) + " its data"
 		a.Worse += " and data"
-		a.demand.Data = lab.RoundLoad(higher * peak.Data)
+		worse.Data = lab.RoundLoad(higher * peak.Data)
+	}
+	a.phases = slices.Clone(r.phases)
+	for i := range a.phases {
+		if a.phases[i].Demand == peak {
+			a.phases[i].Demand = worse
+		}
 	}
 	return a
 }

@@ -131,6 +131,7 @@ func (r *reviewer) finishReport() error {
 		name := "worse " + a.Name
 		out.Assumptions = append(out.Assumptions, result.Sensitivity{
 			Assumption: a.Assumption,
+			Phase:      a.phase,
 			Cell:       d.cell(a.cell, name),
 			Needed:     d.cell(a.needed, name+" resized"),
 		})

@@ -184,9 +184,12 @@ var smallCases = []reviewCase{
 		"client.read_from=any", "workload.app.wait_replicas=1", "workload.app.mix={ get = 0.5, set = 0.5 }",
 	}},
 	// Three shards are at 66% in month 11, and five at 44% in month 12.
-	{name: "busiest stage fails at its peak", options: Options{Growth: 0.115}, plan: "3+1, 5+1 from 12",
+	// With 15% growth, that is 93% and 64%.
+	{name: "busiest stage is not the last", options: Options{Growth: 0.115}, plan: "3+1, 5+1 from 12",
 		check: func(t *testing.T, r *result.Review) {
 			want(t, "the failure of the first stage", r.Plan.Stages[0].Failure.Kind, result.FailureRun)
+			const faster = "With 15% growth instead of 11.5%, month 11 needs 5 shards instead of 3."
+			want(t, faster, strings.Contains(markdown(t, r), faster), true)
 		}},
 	{name: "too few operations for the advice", options: Options{Load: 2, Options: lab.Options{Operations: 10e3}},
 		set: []string{`workload.app.keys="{acme}:%d"`}, verdict: result.Inconclusive},
