@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
+	"os"
 	"path"
 	"regexp"
 	"slices"
@@ -20,9 +21,16 @@ const (
 // link matches a Markdown link to a file, with its text, its path and its fragment.
 var link = regexp.MustCompile(`\[([^\]]*)\]\(([^)#:]+)(#[^)]*)?\)`)
 
-// addDocs adds the front page, and all files of the repository that can be reached from it by links.
+// addDocs adds the front page, and all files of the repository in dir that can be reached from it by links.
 // Files keep their paths, so the Markdown has the same links in the repository and on the site.
-func (s site) addDocs(repository fs.FS) error {
+func (s site) addDocs(dir string) error {
+	root, err := os.OpenRoot(dir) // Unlike os.DirFS, it follows no symbolic link out of the repository.
+	if err != nil {
+		return err
+	}
+	defer root.Close()
+	repository := root.FS()
+
 	front, err := fs.ReadFile(repository, path.Join(home, frontPage))
 	if err != nil {
 		return err

@@ -57,7 +57,7 @@ func build(examples []string) error {
 	defer os.RemoveAll(scratch)
 
 	s := site{}
-	if err := s.addDocs(os.DirFS(".")); err != nil {
+	if err := s.addDocs("."); err != nil {
 		return err
 	}
 	if err := s.addInteractivePages(examples, filepath.Join(scratch, "runs")); err != nil {

@@ -1,10 +1,12 @@
 package main
 
 import (
+	"errors"
 	"fmt"
 	"io/fs"
 	"os"
 	"path"
+	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
@@ -41,14 +43,34 @@ func TestLinksAreFollowed(t *testing.T) {
 	}
 }
 
+func TestFileOutsideTheRepositoryIsNotPublished(t *testing.T) {
+	repository, secret := t.TempDir(), filepath.Join(t.TempDir(), "secret")
+	err := errors.Join(
+		writeFile(secret, "password"),
+		writeFile(filepath.Join(repository, home, frontPage), "# Home"),
+		writeFile(filepath.Join(repository, docsIndex), "[notes](notes.txt)"),
+	)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if err := os.Symlink(secret, filepath.Join(repository, "docs", "notes.txt")); err != nil {
+		t.Skip(err)
+	}
+	s := site{}
+	err = s.addDocs(repository)
+	if err == nil || !strings.Contains(err.Error(), "notes.txt") {
+		t.Errorf("got the error %v and the site %q, want an error about notes.txt", err, s)
+	}
+}
+
 func TestEveryPageOfTheDocsIsInTheNavigation(t *testing.T) {
-	repository := os.DirFS("../..")
+	const repository = "../.."
 	s := site{}
 	if err := s.addDocs(repository); err != nil {
 		t.Fatal(err)
 	}
 	navigation := fmt.Sprint(s.navigation())
-	err := fs.WalkDir(repository, "docs", func(name string, _ fs.DirEntry, err error) error {
+	err := fs.WalkDir(os.DirFS(repository), "docs", func(name string, _ fs.DirEntry, err error) error {
 		if path.Ext(name) == ".md" && !strings.Contains(navigation, name) {
 			t.Errorf("no section of %s links to %s", docsIndex, name)
 		}
