@@ -19,12 +19,12 @@ import (
 	"hotslot/reports/plots"
 )
 
-// guides returns the contents of README.md, CONTRIBUTING.md and docs, keyed by path.
+// guides returns the contents of README.md, CONTRIBUTING.md, the site's front page and docs, keyed by path.
 func guides(t *testing.T) map[string]string {
 	t.Helper()
 	paths, _ := doublestar.FilepathGlob("../../docs/**/*.md") // The pattern is valid.
 	texts := map[string]string{}
-	for _, path := range append(paths, "../../README.md", "../../CONTRIBUTING.md") {
+	for _, path := range append(paths, "../../README.md", "../../CONTRIBUTING.md", "../../dev/site/index.md") {
 		if filepath.Base(path) == "cli.md" {
 			continue // It quotes the help, which TestCommandReference checks.
 		}
