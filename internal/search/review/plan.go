@@ -32,6 +32,8 @@ type stage struct {
 	first, last int
 }
 
+func (p *plan) last() *stage { return &p.stages[len(p.stages)-1] }
+
 // peak returns the first of the stages with the highest demand.
 func (p *plan) peak() *stage {
 	peak := &p.stages[0]
@@ -116,7 +118,12 @@ func (r *reviewer) schedule(q question, f family, counts []int) *plan {
 				p := &q.phases[first]
 				cost += float64(nodes*p.Hours) + float64(transfer*p.Load*p.BusyHours)
 				before, score := best[first], best[first].score+cost
-				if first == 0 && d != today || first > 0 && d != before.stages[len(before.stages)-1].design {
+				// Only for a sale would anybody add shards in order to remove them again.
+				if first > 0 && !phase.IsSale && !q.phases[first-1].IsSale &&
+					before.last().shards > max(today.shards, d.shards) {
+					continue
+				}
+				if first == 0 && d != today || first > 0 && d != before.last().design {
 					score += step
 				}
 				// Of equal plans, the one with the longest last stage has the fewest.

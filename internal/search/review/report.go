@@ -97,7 +97,7 @@ func (r *reviewer) finishReport() error {
 	last := r.today
 	if r.plan != nil {
 		out.Plan = new(d.plan(r.plan, "plan"))
-		last = r.plan.stages[len(r.plan.stages)-1].design
+		last = r.plan.last().design
 		for i, s := range r.plan.stages {
 			described := &out.Plan.Stages[i]
 			described.Failure = named(r.failures[s.duty], described.Cell.Name)
