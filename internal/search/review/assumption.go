@@ -84,20 +84,6 @@ func (r *reviewer) vary(ctx context.Context, a *assumption) error {
 	return nil
 }
 
-// tightestStages returns the peak of the plan, followed by each other stage that would use the most of some resource
-// in the given phases. A plan takes its steps late, so an early stage can have less to spare than the peak.
-func (r *reviewer) tightestStages(phases []result.Phase) []stage {
-	all := []stage{*r.plan.peak()}
-	for resource := range result.NodeResources {
-		use := func(s stage) float64 { return r.predict(s.design, phases[s.last].Demand)[resource] }
-		tightest := slices.MaxFunc(r.plan.stages, func(a, b stage) int { return cmp.Compare(use(a), use(b)) })
-		if use(tightest) > use(all[0]) && !slices.Contains(all, tightest) {
-			all = append(all, tightest)
-		}
-	}
-	return all
-}
-
 // resize returns the cell of the smallest cluster in the family of d that serves its demand, or nil if there is none.
 func (r *reviewer) resize(ctx context.Context, d duty) (*cell, error) {
 	phase := result.Phase{Demand: d.Demand, Hours: scenario.HoursPerMonth}

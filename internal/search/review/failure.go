@@ -1,9 +1,7 @@
 package review
 
 import (
-	"cmp"
 	"context"
-	"slices"
 	"time"
 
 	"hotslot/internal/patch"
@@ -153,15 +151,9 @@ func (r *reviewer) failAtLightLoad(ctx context.Context) (isOutdated bool, err er
 	return r.testFailures(ctx, r.plan.stages, true)
 }
 
-// failAtPeak repeats the worst failure of the plan under its highest demand. The stage whose nodes are busiest gets the
-// same test, because that is often an earlier one, just before it grows.
+// failAtPeak repeats the worst failure of the plan's tightest stages under their highest demand.
 func (r *reviewer) failAtPeak(ctx context.Context) (isOutdated bool, err error) {
-	load := func(s stage) float64 {
-		use := r.find(s.design, s.Demand).use
-		return max(use[cpu], use[bandwidth])
-	}
-	busiest := slices.MaxFunc(r.plan.stages, func(a, b stage) int { return cmp.Compare(load(a), load(b)) })
-	return r.testFailures(ctx, []stage{*r.plan.peak(), busiest}, false)
+	return r.testFailures(ctx, r.tightestStages(r.phases), false)
 }
 
 // testFailures calls testFailure for each stage, until one does not recover.

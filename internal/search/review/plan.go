@@ -1,6 +1,7 @@
 package review
 
 import (
+	"cmp"
 	"context"
 	"slices"
 
@@ -43,6 +44,20 @@ func (p *plan) peak() *stage {
 		}
 	}
 	return peak
+}
+
+// tightestStages returns the peak of the plan, followed by each other stage that would use the most of some resource
+// in the given phases. A plan takes its steps late, so an early stage can have less to spare than the peak.
+func (r *reviewer) tightestStages(phases []result.Phase) []stage {
+	all := []stage{*r.plan.peak()}
+	for resource := range result.NodeResources {
+		use := func(s stage) float64 { return r.predict(s.design, phases[s.last].Demand)[resource] }
+		tightest := slices.MaxFunc(r.plan.stages, func(a, b stage) int { return cmp.Compare(use(a), use(b)) })
+		if use(tightest) > use(all[0]) && !slices.Contains(all, tightest) {
+			all = append(all, tightest)
+		}
+	}
+	return all
 }
 
 // A question asks for the best plan among some families.

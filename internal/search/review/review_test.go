@@ -222,7 +222,11 @@ var smallCases = []reviewCase{
 	// 2 MB grow to 2.42 in month 2, 3.22 in month 5, 4.29 in month 8 and 5.19 in month 10. A step counts as $150, and
 	// is worth it if it puts off a shard for one month.
 	{name: "growth of the data alone", options: Options{DataGrowth: new(0.1), Months: 10}, set: withMemory("2MB"),
-		plan: "3+1, 5+1 from 2, 6+1 from 8, 7+1 from 10", check: hasDeadlines(2, 5)},
+		plan: "3+1, 5+1 from 2, 6+1 from 8, 7+1 from 10", check: func(t *testing.T, r *result.Review) {
+			hasDeadlines(2, 5)(t, r)
+			// Six shards are the fullest, with 4.72 MB in month 9.
+			want(t, "the failure of the fullest stage", r.Plan.Stages[2].Failure.Kind, result.FailureRun)
+		}},
 	{name: "sale", options: Options{Load: 4}, set: []string{sale}, plan: "5+1, 3+1 from 2",
 		check: func(t *testing.T, r *result.Review) {
 			want(t, "the cost of the month", r.Plan.HighestMonth, math.Round(600+400*7*24/730.0))
