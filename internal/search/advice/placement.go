@@ -15,17 +15,16 @@ import (
 // demands returns the main thread utilization that each node of s would have if it served all that
 // it is sent. The operations that went unserved belong to the saturated nodes.
 func demands(s *result.Strategy) []float64 {
-	const saturated = 0.97
 	served := 0.0
 	for _, n := range s.Nodes {
-		if n.Utilization > saturated {
+		if n.Utilization > result.FullUtilization {
 			served += n.Commands
 		}
 	}
 	all := make([]float64, len(s.Nodes))
 	for i, n := range s.Nodes {
 		all[i] = n.Utilization
-		if n.Utilization > saturated && served > 0 {
+		if n.Utilization > result.FullUtilization && served > 0 {
 			all[i] *= 1 + max(0, s.Offered-s.Throughput.Mean)*max(1, s.Cost.CommandsPerOp)/served
 		}
 	}
