@@ -54,7 +54,8 @@ func (r *reviewer) varyAssumptions(ctx context.Context) error {
 	return nil
 }
 
-// vary sets the cells of an assumption, for the first of the plan's tightest stages that it breaks.
+// vary measures the plan's tightest stages at the unfavorable end of a, and stops at the first that does not pass.
+// It records the last result in a.
 func (r *reviewer) vary(ctx context.Context, a *assumption) error {
 	phases := r.phases
 	if a.phases != nil {

@@ -133,7 +133,7 @@ func (r *reviewer) schedule(q question, f family, counts []int) *plan {
 				p := &q.phases[first]
 				cost += float64(nodes*p.Hours) + float64(transfer*p.Load*p.BusyHours)
 				before, score := best[first], best[first].score+cost
-				// Only for a sale would anybody add shards in order to remove them again.
+				// Except around a sale, a plan never removes shards that it has added.
 				if first > 0 && !phase.IsSale && !q.phases[first-1].IsSale &&
 					before.last().shards > max(today.shards, d.shards) {
 					continue

@@ -255,7 +255,7 @@ var smallCases = []reviewCase{
 		check: hasAlternative(result.OnlyShardsPlan, "5+1 of small")},
 	{name: "type that saves little", text: fmt.Sprintf(twoTypes, 150), set: onSmall("3MB"), plan: "5+1 of small",
 		check: hasAlternative(result.CheapestPlan, "3+1 of large")},
-	// Four shards cannot survive the loss of a zone. A fifth would save $200 in each of two months, and then go again.
+	// Four shards cannot survive the loss of a zone. Five small ones would be cheaper, but for only two months.
 	{name: "growth undoes no step", options: Options{DataGrowth: new(0.2), Months: 7}, text: fmt.Sprintf(twoTypes, 200),
 		set: onSmall("2.5MB", "cluster.primaries=4"), plan: "3+1 of large"},
 	{
