@@ -1,9 +1,19 @@
-// Package tier divides the tests into a quick tier and a slow tier.
+// Package tier divides the tests into three tiers, each of which includes the one before.
 //
-// "go test ./..." runs the quick tier, whose tests should take about a minute on
-// two cores. Setting HOTSLOT_SLOW=1, as "make test-slow" does, adds the slow tier.
-// CI runs the quick tier, and then repeats with that setting each test that was
-// skipped or has logged the words "in the slow tier".
+//   - "go test ./..." runs the quick tier.
+//   - HOTSLOT_SLOW=1 adds the slow tier, which has the remaining tests, but only a fixed
+//     sample of each corpus. ".ci/run" and "make test-slow" run it.
+//   - HOTSLOT_FULL=1 adds the full tier, which has the rest of each corpus.
+//     ".ci/run --full" and "make test-full" run it.
+//
+// A corpus is a set of generated or measured cases, such as a range of seeds or the recorded
+// trials of an experiment. Cases that were written by hand are regression tests, and are never sampled.
+//
+// A sample is too small for a rate of success, so a test judges rates and totals only if [IsFull]
+// is true. In the sample, each case must have its own expected result.
+//
+// CI runs the quick tier, and then repeats in a higher tier each test that was skipped or
+// has logged the words "in the slow tier". With --full, it also looks for "in the full tier".
 package tier
 
 import (
@@ -51,4 +61,29 @@ func Files(t *testing.T, dir, pattern string, test func(t *testing.T, file strin
 	}
 }
 
-func slowEnabled() bool { return os.Getenv("HOTSLOT_SLOW") == "1" }
+// Corpus returns whole in the full tier, and sample otherwise. Use it to size a corpus,
+// such as its number of seeds, or to name the cases of its sample. For a smaller sample in
+// the quick tier, pass the result to [Pick].
+func Corpus[T any](t testing.TB, sample, whole T) T {
+	t.Helper()
+	if IsFull() {
+		return whole
+	}
+	t.Log("larger in the full tier")
+	return sample
+}
+
+// Sample returns all cases in the full tier, and otherwise every nth case, starting with the first.
+func Sample[T any](t testing.TB, cases []T, n int) []T {
+	t.Helper()
+	var sample []T
+	for i := 0; i < len(cases); i += n {
+		sample = append(sample, cases[i])
+	}
+	return Corpus(t, sample, cases)
+}
+
+// IsFull reports whether the full tier is enabled, so that [Corpus] and [Sample] return whole corpora.
+func IsFull() bool { return os.Getenv("HOTSLOT_FULL") == "1" }
+
+func slowEnabled() bool { return os.Getenv("HOTSLOT_SLOW") == "1" || IsFull() }

@@ -3,7 +3,7 @@ package tier
 import (
 	"os"
 	"path/filepath"
-	"slices"
+	"strings"
 	"testing"
 )
 
@@ -17,12 +17,18 @@ func TestTiers(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	for setting, want := range map[string][]string{"": {"quick", "a.toml"}, "1": {"slow", "a.toml", "b.toml"}} {
-		t.Setenv("HOTSLOT_SLOW", setting)
-		got := []string{Pick(t, "quick", "slow")}
+	for _, test := range []struct{ slow, full, want string }{
+		{"", "", "quick sample 1 4 a.toml"},
+		{"1", "", "slow sample 1 4 a.toml b.toml"},
+		{"", "1", "slow whole 1 2 3 4 5 a.toml b.toml"},
+	} {
+		t.Setenv("HOTSLOT_SLOW", test.slow)
+		t.Setenv("HOTSLOT_FULL", test.full)
+		got := []string{Pick(t, "quick", "slow"), Corpus(t, "sample", "whole")}
+		got = append(got, Sample(t, strings.Fields("1 2 3 4 5"), 3)...)
 		Files(t, dir, "*.toml", func(_ *testing.T, file string) { got = append(got, filepath.Base(file)) })
-		if !slices.Equal(got, want) {
-			t.Errorf("HOTSLOT_SLOW=%s: got %q, want %q", setting, got, want)
+		if strings.Join(got, " ") != test.want {
+			t.Errorf("HOTSLOT_SLOW=%s HOTSLOT_FULL=%s: got %q, want %q", test.slow, test.full, got, test.want)
 		}
 	}
 }
