@@ -81,11 +81,12 @@ func (o *Outlook) Needed(seconds, growth float64) (all, kept float64) {
 
 // DataBytes returns the memory that node i uses for data now, or 0 if maxmemory is not set.
 func (cl *Cluster) DataBytes(i int) float64 {
-	_, bytes := cl.Nodes[i].DB().UsedMemory()
-	if bytes > 0 || cl.Config.Node.ExtraData > 0 && cl.Config.Node.Maxmemory > 0 {
-		bytes += cl.Nodes[i].UnsimulatedBytes()
+	if cl.Config.Node.Maxmemory == 0 {
+		return 0
 	}
-	return float64(bytes)
+	db := cl.Nodes[i].DB()
+	_, bytes := db.UsedMemory()
+	return float64(bytes + int64(db.Unsimulated().Bytes))
 }
 
 // project sets cl.Outlooks and the size of the local caches. Call it at the end of the measured interval.

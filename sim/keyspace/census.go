@@ -8,8 +8,7 @@ import (
 	"hotslot/sim/wire"
 )
 
-// A Census describes the keys that a node holds. The numbers of keys include those left out
-// of a [Sample], but Bytes does not.
+// A Census describes the keys that a node holds, including those that are not simulated.
 type Census struct {
 	Keys, Volatile int64         // all keys, and those with a TTL
 	MeanTTL        time.Duration // of the keys with a TTL
@@ -29,7 +28,7 @@ func (db *DB) Census(at sim.Time, view *slots.Table, owner slots.Owner) (c Censu
 		if expiry == 0 || db.Index == nil && view[slot] != owner || db.Index != nil && !db.Has(slot, key) {
 			continue
 		}
-		weight := db.WeightOf(key)
+		weight := db.StandsFor(key)
 		keys += weight
 		if db.Values != nil {
 			c.Bytes += db.SizeOf(key)
@@ -47,6 +46,7 @@ func (db *DB) Census(at sim.Time, view *slots.Table, owner slots.Owner) (c Censu
 	if db.used != nil {
 		_, c.Bytes = db.UsedMemory()
 	}
+	c.Bytes += int64(db.unsimulated.Bytes)
 	c.Keys, c.Volatile, c.MeanTTL = int64(keys+0.5), int64(volatile+0.5), time.Duration(ttls/max(1, volatile))
 	return c
 }

@@ -17,9 +17,9 @@ func (db *DB) eachKey(f func(wire.Key)) {
 }
 
 // FlushCost returns the number of keys that the node holds and the CPU time needed to free them
-// and their elements, apart from the time that depends on their size in bytes. If extrapolate is
-// true, each key of a [Sample] counts for all the keys that it represents.
-func (db *DB) FlushCost(extrapolate bool) (keys int64, cost time.Duration) {
+// and their elements, apart from the time that depends on their size in bytes. Both include
+// the keys that a [Sample] leaves out.
+func (db *DB) FlushCost() (keys int64, cost time.Duration) {
 	perKey := db.Costs.FreeKey
 	if db.CompactTables {
 		perKey = perKey * compactFreePercent / 100
@@ -29,10 +29,7 @@ func (db *DB) FlushCost(extrapolate bool) (keys int64, cost time.Duration) {
 		if db.Expires != nil && db.Expires.At[key] == 0 {
 			return
 		}
-		weight := 1.0
-		if extrapolate {
-			weight = db.WeightOf(key)
-		}
+		weight := db.StandsFor(key)
 		count += weight
 		total += float64(weight * float64(perKey+db.FreeCost(key, false)))
 	})
@@ -56,5 +53,6 @@ func (db *DB) Flush(primary bool) {
 			db.SetListSize(key, ListSize{})
 		}
 	})
+	db.SetUnsimulated(Amount{})
 	db.ResetTable()
 }

@@ -80,6 +80,7 @@ func (db *DB) Replace(keys KeySet, l LossCause) {
 
 // Erase removes all keys, as when the process restarts without its data.
 func (db *DB) Erase() {
+	db.SetUnsimulated(Amount{})
 	db.Replace(newKeySet(db.Index, slots.None), Erased)
 	db.RebuildMemory()
 	db.ResetTable()

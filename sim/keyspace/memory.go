@@ -162,7 +162,7 @@ func Fill(nodes []*DB, view *slots.Table, required *Needs) {
 	rankBytes := make([][]int64, len(nodes)) // bytes of keys in each rank; nil if all keys fit
 	allFit := true
 	for i, db := range nodes {
-		if required.Of(view, slots.Owner(i)).Simulated > db.Memory.Maxmemory {
+		if required.Of(view, slots.Owner(i)).Simulated.Bytes > float64(db.Memory.Maxmemory) {
 			rankBytes[i] = make([]int64, numRanks)
 			allFit = false
 		}

@@ -22,23 +22,30 @@ func (d *Dataset) WeightOf(key wire.Key) float64 {
 	return 1
 }
 
-// RealKeys returns the number of initial keys in each slot, with sampled keys extrapolated to the full population.
-func (k *Keys) RealKeys() []float64 {
-	counts := make([]float64, slots.Count)
-	for key := range wire.Key(k.Count) {
-		counts[k.SlotOf(key)] += k.WeightOf(key)
-	}
-	for _, key := range k.Missing {
-		counts[k.SlotOf(key)] -= k.WeightOf(key)
-	}
-	return counts
+// An Amount is the size of some data. Its number of keys may be an estimate, or 0 for data that has only a size.
+type Amount struct {
+	Keys          float64
+	Bytes         float64 // in memory
+	SnapshotBytes float64
 }
 
-// A Need is the memory that some of the initial keys need, in bytes and regardless of maxmemory.
-type Need struct {
-	All       int64 // with sampled keys extrapolated to the full population
-	Simulated int64 // only for the keys that are simulated
+// Plus returns a plus n times b, but no less than nothing.
+func (a Amount) Plus(n float64, b Amount) Amount {
+	return Amount{
+		Keys:          max(0, a.Keys+float64(n*b.Keys)),
+		Bytes:         max(0, a.Bytes+float64(n*b.Bytes)),
+		SnapshotBytes: max(0, a.SnapshotBytes+float64(n*b.SnapshotBytes)),
+	}
 }
+
+// A Need is the size of some of the initial keys, regardless of maxmemory.
+type Need struct {
+	Simulated Amount
+	Unsampled Amount // the keys that a [Sample] leaves out
+}
+
+// Bytes returns the memory that the keys need, whether or not they are simulated.
+func (n Need) Bytes() int64 { return int64(n.Simulated.Bytes + n.Unsampled.Bytes) }
 
 // Needs holds the [Need] of each slot.
 type Needs [slots.Count]Need
@@ -49,20 +56,22 @@ func (n *Needs) Of(owners *slots.Table, primary slots.Owner) (sum Need) {
 		return sum
 	}
 	for slot := range slots.In(slots.Ranges(owners, primary)...) {
-		sum.All += n[slot].All
-		sum.Simulated += n[slot].Simulated
+		sum.Simulated = sum.Simulated.Plus(1, n[slot].Simulated)
+		sum.Unsampled = sum.Unsampled.Plus(1, n[slot].Unsampled)
 	}
 	return sum
 }
 
 // RequiredMemory returns the memory that each slot needs to hold its initial keys.
 func (k *Keys) RequiredMemory() *Needs {
-	needs, inSlot := new(Needs), make([]int64, slots.Count)
-	count := func(key wire.Key, sign int64) {
-		slot, size := k.SlotOf(key), sign*(k.SizeOf(key)+k.ttlBytes(key))
-		inSlot[slot] += sign
-		needs[slot].Simulated += size
-		needs[slot].All += int64(float64(size) * k.WeightOf(key))
+	needs := new(Needs)
+	count := func(key wire.Key, sign float64) {
+		need := &needs[k.SlotOf(key)]
+		one := Amount{1, float64(k.SizeOf(key) + k.ttlBytes(key)), float64(int64(k.Values[key]) + k.NameBytes(key))}
+		need.Simulated = need.Simulated.Plus(sign, one)
+		if others := k.WeightOf(key) - 1; others != 0 {
+			need.Unsampled = need.Unsampled.Plus(sign*others, one)
+		}
 	}
 	for key := range wire.Key(k.Count) {
 		count(key, 1)
@@ -70,11 +79,46 @@ func (k *Keys) RequiredMemory() *Needs {
 	for _, key := range k.Missing {
 		count(key, -1)
 	}
-	for slot, keys := range inSlot {
-		if keys > 0 {
-			needs[slot].Simulated += k.Slot
-			needs[slot].All += k.Slot
+	for slot := range needs {
+		if simulated := &needs[slot].Simulated; simulated.Keys > 0 {
+			simulated.Bytes += float64(k.Slot)
 		}
 	}
 	return needs
+}
+
+// UnsampledThatFit returns the part of need.Unsampled that a node holds if it has room for the given bytes. If only a
+// fraction of all keys fits, so does the same fraction of the sample.
+func (k *Keys) UnsampledThatFit(need Need, room float64) Amount {
+	if need.Unsampled.Keys == 0 {
+		return Amount{}
+	}
+	all := need.Simulated.Plus(1, need.Unsampled)
+	if k.SingleTable {
+		var table hashTable
+		keys := int(all.Keys * min(1, max(0, room)/all.Bytes))
+		table.preload(keys)
+		room -= float64(table.spareBytes(keys))
+	}
+	return Amount{}.Plus(min(1, room/all.Bytes), need.Unsampled)
+}
+
+// Unsimulated returns the data that the node holds besides its simulated keys.
+func (db *DB) Unsimulated() Amount { return db.unsimulated }
+
+// SetUnsimulated replaces that data. The simulated keys can use only the part of maxmemory that it leaves.
+func (db *DB) SetUnsimulated(data Amount) {
+	db.unsimulated = data
+	if limit := db.Keys.Memory.Maxmemory; limit > 0 {
+		db.Memory.Maxmemory = max(1, limit-int64(data.Bytes))
+	}
+}
+
+// StandsFor returns the number of the node's real keys that key represents. That is 1 once the node has lost the keys
+// that a sample leaves out.
+func (db *DB) StandsFor(key wire.Key) float64 {
+	if db.unsimulated.Keys == 0 {
+		return 1
+	}
+	return db.WeightOf(key)
 }

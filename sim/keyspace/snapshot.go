@@ -8,11 +8,12 @@ import (
 // Snapshot returns a copy of the node's current keys, as a forked child would see them.
 func (db *DB) Snapshot() KeySet { return db.keys.Clone() }
 
-// SnapshotBytes returns the size of a snapshot of the node's keys, or 0 if the DB has no
-// [Index].
-func (db *DB) SnapshotBytes() (bytes int64) {
+// SnapshotBytes returns the size of a snapshot of the node's data. Without an [Index], it leaves
+// out the simulated keys.
+func (db *DB) SnapshotBytes() int64 {
+	bytes := int64(db.unsimulated.SnapshotBytes)
 	if db.Index == nil {
-		return 0
+		return bytes
 	}
 	for slot := range db.keys.occupied {
 		bytes += db.snapshotBytesOf(slot)

@@ -58,21 +58,23 @@ const smallTable = 1 << 18
 func (db *DB) ResetTable() {
 	db.table = hashTable{}
 	if db.SingleTable && db.used != nil {
-		db.table.preload(db.used.all.Len())
+		db.table.preload(db.tableKeys())
 	}
 }
 
-// resizeTable updates the table after a key is added (change is 1) or removed (-1). Without
-// maxmemory, growth is not modeled for a sampled dataset.
+// tableKeys returns the number of keys in the table of a node that has a maxmemory.
+func (db *DB) tableKeys() int { return db.used.all.Len() + int(db.unsimulated.Keys) }
+
+// resizeTable updates the table after a key is added (change is 1) or removed (-1).
 func (db *DB) resizeTable(change int) {
 	t := &db.table
 	switch {
 	case !db.SingleTable:
 	case db.used != nil:
-		t.grow(db.used.all.Len())
-	case db.Count > smallTable && db.Samples == nil:
+		t.grow(db.tableKeys())
+	case db.Count > smallTable:
 		if t.buckets == 0 {
-			t.keys = -change
+			t.keys = int(db.unsimulated.Keys) - change
 			for slot := range slots.Slot(slots.Count) {
 				t.keys += db.CountKeysInSlot(slot)
 			}
@@ -93,8 +95,12 @@ func (db *DB) TableBytes() int64 {
 	if db.used == nil || !db.SingleTable {
 		return 0
 	}
-	t := &db.table
-	buckets := max(0, t.buckets-db.used.all.Len()) // a replica's table may lag behind the shared key count
+	return db.table.spareBytes(db.tableKeys())
+}
+
+// spareBytes returns the size of t beyond one bucket for each of the given number of keys.
+func (t *hashTable) spareBytes(keys int) int64 {
+	buckets := max(0, t.buckets-keys) // a replica's table may lag behind the shared key count
 	if t.pendingSteps > 0 {
 		buckets += t.oldBuckets
 	}
@@ -116,7 +122,7 @@ func (db *DB) RehashStep() time.Duration {
 func (db *DB) Rehash() time.Duration {
 	const bucketsPerMillisecond = 7000
 	if db.used != nil {
-		db.table.shrink(db.used.all.Len())
+		db.table.shrink(db.tableKeys())
 	}
 	moved := min(db.table.pendingSteps, bucketsPerMillisecond)
 	db.table.pendingSteps -= moved

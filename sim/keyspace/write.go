@@ -130,7 +130,8 @@ func (db *DB) RemoveMigrated(key wire.Key, primary bool) Change {
 // It requires an [Index].
 func (db *DB) CountKeysInSlot(slot slots.Slot) int { return db.keys.count(db.Index, slot) }
 
-// CountOwned returns the number of keys that the node holds in the given owner's slots.
+// CountOwned returns the number of keys that the node holds in the slots of owner, which must be its own shard. It
+// includes those that a [Sample] leaves out.
 func (db *DB) CountOwned(view *slots.Table, owner slots.Owner) (n int) {
 	for slot := range slots.In(slots.Ranges(view, owner)...) {
 		if db.Index != nil {
@@ -139,7 +140,7 @@ func (db *DB) CountOwned(view *slots.Table, owner slots.Owner) (n int) {
 			n += db.SlotKeys[slot]
 		}
 	}
-	return n
+	return n + int(db.unsimulated.Keys)
 }
 
 // HasKeysIn reports whether the node holds any key in slot.

@@ -44,7 +44,7 @@ func (n *Node) serverCron(at sim.Time) sim.Time {
 		n.blocked.resumeWrites()
 	}
 	if n.db.keys.SlotsMove {
-		n.db.reserveUnsimulated(n.router.view, n.router.shard)
+		n.db.followSlots(n.router.view, n.router.shard)
 	}
 	if len(n.shutdown.onDone) > 0 {
 		at = n.shutdownCron(at)

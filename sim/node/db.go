@@ -38,9 +38,8 @@ type database struct {
 	// reset by a save). A replica copies the count from its primary.
 	dirty int64
 
-	// otherBytes is the snapshot size of the data that is not simulated key by key.
-	otherBytes       int64
-	unsimulatedBytes int64 // see [Node.UnsimulatedBytes]
+	otherBytes int64           // snapshot size of the keys, if they have no index
+	inSlots    keyspace.Amount // the unsimulated data of the node's slots, whether or not the node has lost it
 
 	// droppedLocally holds the keys that were deleted from this dataset without telling the replicas, by this node or
 	// by one whose snapshot it has loaded. Only [DivergentSlot] uses it.
@@ -54,6 +53,8 @@ type snapshot struct {
 	lists      keyspace.ListSizes
 	openSlots  []wire.OpenSlot
 	otherBytes int64 // see database.otherBytes
+
+	unsimulated, inSlots keyspace.Amount // see [keyspace.DB.Unsimulated] and database.inSlots
 
 	droppedLocally sim.Bitset[wire.Key] // see database.droppedLocally
 }
@@ -444,6 +445,7 @@ func (db *database) handleSyncEvent(e wire.Event, forked *snapshot) {
 		env.payloads[e.Node].snapshot = snapshot{
 			keys: forked.keys.Clone(), expires: forked.expires.Clone(), lists: maps.Clone(forked.lists),
 			openSlots: forked.openSlots, otherBytes: db.otherBytes,
+			unsimulated: db.keys.Unsimulated(), inSlots: db.inSlots,
 		}
 		env.Observer.Snapshot(sim.ActorID(e.Node), db.proc.id)
 	case wire.EventPartialResync: // on the replica
@@ -455,13 +457,14 @@ func (db *database) handleSyncEvent(e wire.Event, forked *snapshot) {
 	}
 }
 
-// loadSnapshot replaces the node's data with the snapshot of the given size that its
-// primary has sent. It returns the slots that were open on the primary.
-func (db *database) loadSnapshot(bytes int64) []wire.OpenSlot {
+// loadSnapshot replaces the node's data with the snapshot that its primary has sent. It returns
+// the slots that were open on the primary.
+func (db *database) loadSnapshot() []wire.OpenSlot {
 	s := &db.proc.env.payloads[db.proc.id].snapshot
-	db.keys.Expires, db.keys.ListSizes, db.otherBytes = s.expires, s.lists, bytes
+	db.keys.Expires, db.keys.ListSizes, db.otherBytes = s.expires, s.lists, s.otherBytes
+	db.keys.SetUnsimulated(s.unsimulated)
+	db.inSlots = s.inSlots
 	if db.keys.Index != nil {
-		db.otherBytes = s.otherBytes
 		db.keys.Replace(s.keys, keyspace.Replaced)
 		db.droppedLocally = s.droppedLocally
 	}

@@ -1,6 +1,11 @@
 package node
 
-import "hotslot/sim/slots"
+import (
+	"math"
+
+	"hotslot/sim/keyspace"
+	"hotslot/sim/slots"
+)
 
 // ExtraDataOf returns the bytes of [Config.ExtraData] that are in the slots of a primary.
 func (c *Config) ExtraDataOf(owners *slots.Table, primary slots.Owner) int64 {
@@ -11,35 +16,28 @@ func (c *Config) ExtraDataOf(owners *slots.Table, primary slots.Owner) int64 {
 	return int64(share * float64(c.ExtraData))
 }
 
-// UnsimulatedBytes returns the memory that the node sets aside for data that is not simulated key by key.
-func (n *Node) UnsimulatedBytes() int64 { return n.db.unsimulatedBytes }
-
-// unsimulatedDataOf returns the bytes in the slots of a primary that are extra data, or stand for the keys left out
-// of a sample. If only a fraction of all keys fits in memory, the same fraction of the sampled keys fits.
-func (s *Shared) unsimulatedDataOf(owners *slots.Table, primary slots.Owner) int64 {
-	extra := s.ExtraDataOf(owners, primary)
+// unsimulatedDataOf returns the data in the slots of a primary that is not simulated key by key: the extra data, and
+// the keys that a sample leaves out.
+func (s *Shared) unsimulatedDataOf(owners *slots.Table, primary slots.Owner) keyspace.Amount {
+	bytes := float64(s.ExtraDataOf(owners, primary))
+	extra := keyspace.Amount{Bytes: bytes, SnapshotBytes: bytes}
 	if s.Keys.Samples == nil {
 		return extra
 	}
-	need := s.Needs.Of(owners, primary)
-	unsampled := float64(need.All - need.Simulated)
-	if s.Maxmemory > 0 && unsampled > 0 {
-		unsampled *= min(1, float64(max(0, s.Maxmemory-extra))/float64(need.All))
+	room := math.Inf(1)
+	if s.Maxmemory > 0 {
+		room = float64(s.Maxmemory) - extra.Bytes
 	}
-	return extra + int64(unsampled)
+	return extra.Plus(1, s.Keys.UnsampledThatFit(s.Needs.Of(owners, primary), room))
 }
 
-// reserveUnsimulated sets memory aside for the unsampled keys and for the extra data in the slots of shard. Both
-// change nodes along with their slot, and take no time to migrate.
-func (db *database) reserveUnsimulated(view *slots.Table, shard slots.Owner) {
-	env := db.proc.env
-	bytes := env.unsimulatedDataOf(view, shard)
-	wasErased := db.otherBytes == 0 && db.unsimulatedBytes > 0
-	if !wasErased {
-		db.otherBytes = max(0, db.otherBytes+bytes-db.unsimulatedBytes)
+// followSlots gives the node the unsimulated data of the slots that shard has gained, and takes away that of the
+// slots that it has lost. Such data takes no time to migrate. Otherwise it shares the fate of the simulated keys:
+// a full resync copies it, and a flush or a restart without persistence deletes it.
+func (db *database) followSlots(view *slots.Table, shard slots.Owner) {
+	now := db.proc.env.unsimulatedDataOf(view, shard)
+	if now != db.inSlots {
+		db.keys.SetUnsimulated(db.keys.Unsimulated().Plus(1, now).Plus(-1, db.inSlots))
+		db.inSlots = now
 	}
-	if limit := &db.keys.Memory.Maxmemory; *limit > 0 && bytes != db.unsimulatedBytes {
-		*limit = max(1, env.Maxmemory-bytes)
-	}
-	db.unsimulatedBytes = bytes
 }

@@ -61,8 +61,7 @@ func (n *Node) flush(at sim.Time, e replication.Effect) sim.Time {
 
 // flushCost returns the number of keys on the node and the CPU time needed to free all of its data.
 func (db *database) flushCost() (keys int64, work time.Duration) {
-	// The keys that were left out of a sample are part of otherBytes, and are gone once it is 0.
-	keys, work = db.keys.FlushCost(db.otherBytes > 0)
+	keys, work = db.keys.FlushCost()
 	return keys, work + transferTime(db.snapshotBytes(), db.proc.env.FlushRate)
 }
 

@@ -141,9 +141,6 @@ func (w *infoWriter) clients() {
 
 func (w *infoWriter) memory() {
 	data := w.keys().Bytes
-	if data > 0 {
-		data += w.db.unsimulatedBytes
-	}
 	w.bytes("used_memory", data+w.bufferBytes())
 	w.field("used_memory_dataset", data)
 	w.bytes("maxmemory", w.env.Maxmemory)

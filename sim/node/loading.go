@@ -88,7 +88,7 @@ func (n *Node) finishLoading(at sim.Time) {
 	n.router.set(loadingData, false)
 	if l.fromPrimary {
 		primary := repl.Adopt()
-		openSlots := n.db.loadSnapshot(l.total)
+		openSlots := n.db.loadSnapshot()
 		if n.env.Behavior.OpenSlotsReplicate && n.bus.state != nil && n.db.keys.Index != nil {
 			n.bus.state.AdoptOpenSlots(at, openSlots)
 			n.router.clusterChanged()

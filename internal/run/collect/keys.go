@@ -57,11 +57,11 @@ func (ks *keyStats) extrapolateSamples() {
 	for _, s := range ks.cl.Keys.Samples {
 		perSlot := make([]float64, slotCount)
 		for key := s.First; key < s.End; key++ {
-			perSlot[ks.cl.Keys.Slots[key]] += indicator(ks.exists(key))
+			perSlot[ks.cl.Keys.Slots[key]] += indicator(ks.standsForOthers(key))
 		}
 		for _, key := range ks.cl.Keys.Missing {
 			if s.First <= key && key < s.End {
-				perSlot[ks.cl.Keys.Slots[key]] -= indicator(ks.exists(key))
+				perSlot[ks.cl.Keys.Slots[key]] -= indicator(ks.standsForOthers(key))
 			}
 		}
 		exact, added := 0.0, 0
@@ -73,6 +73,12 @@ func (ks *keyStats) extrapolateSamples() {
 		}
 		ks.stored += added
 	}
+}
+
+// standsForOthers reports whether a sampled key exists, on a node that has not lost the keys that it represents.
+func (ks *keyStats) standsForOthers(key wire.Key) bool {
+	owner := ks.owners.final[ks.cl.Keys.Slots[key]]
+	return ks.exists(key) && (owner == slots.None || ks.cl.Nodes[owner].DB().Unsimulated().Keys > 0)
 }
 
 // InitialKeysInSlot returns the number of keys that a slot holds at the start of the run, at the full size of any

@@ -221,7 +221,7 @@ func describeFanOut(t *thread, f *finding) {
 func (f *finding) dataSize(p *pass) *finding {
 	var extra int64
 	for _, n := range p.cl.Nodes {
-		extra = max(extra, n.UnsimulatedBytes())
+		extra = max(extra, int64(n.DB().Unsimulated().Bytes))
 	}
 	return f.setting(extra >= 1e9, "cluster.extra_data",
 		"the fullest primary holds at least %s of data, and the time to fork or load grows with that size",

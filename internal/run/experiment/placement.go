@@ -52,9 +52,10 @@ func SlotContents(s *scenario.Settings, cache *workloads.Cache) (counts []float6
 	}
 	keys := keyspace.Keys{Dataset: p.keys, Overhead: cluster.MemoryOverhead(s.Cluster.Behavior().Memory, true)}
 	for _, need := range keys.RequiredMemory() {
-		sizes = append(sizes, need.All+s.Cluster.ExtraData/slots.Count)
+		counts = append(counts, need.Simulated.Keys+need.Unsampled.Keys)
+		sizes = append(sizes, need.Bytes()+s.Cluster.ExtraData/slots.Count)
 	}
-	return keys.RealKeys(), sizes, nil
+	return counts, sizes, nil
 }
 
 // SlotLoads returns the CPU time that each hash slot takes on the busiest node of its shard, in an arbitrary
