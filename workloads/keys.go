@@ -64,7 +64,7 @@ func newKeys(names naming) *Keys {
 	for i, slot := range slices.Backward(k.Slots) {
 		k.InSlot[slot] = SlotKeys{k.InSlot[slot].Count + 1, int32(i)}
 	}
-	k.NameBytes = (sum+len(k.Slots)/2)/max(1, len(k.Slots)) + names.extraDigits()
+	k.NameBytes = roundToInt(float64(sum)/float64(max(1, len(k.Slots))) + names.extraDigits())
 	return k
 }
 

@@ -65,20 +65,35 @@ func listedNames(list []string, division slots.Division) naming {
 	return naming{list: list, count: len(list), fields: []string{""}, copies: copies{perKey: 1}, division: division}
 }
 
-// TypicalNameLength returns the approximate length of a key name if the workload has the
-// given number of keys.
-func (s Spec) TypicalNameLength(count int64) int {
+// MeanNameLength returns the mean length of the names that the key pattern gives. It ignores the suffixes of
+// copies, and takes each tag for a plain number.
+func (s Spec) MeanNameLength() int {
 	pattern, _ := parsePattern(s.KeyPattern) // Validate reports an invalid pattern
-	n := naming{
-		pattern: pattern,
-		tags:    []string{strconv.Itoa(s.Tags.Count / 2)},
-		fields:  []string{""},
-		copies:  copies{perKey: 1},
+	length := 0.0
+	for _, p := range pattern {
+		switch p.verb {
+		case 'd':
+			length += meanDigits(s.Count, p.width)
+		case 't':
+			length += meanDigits(s.Tags.Count, 0)
+		case 'f':
+			length += float64(len(strings.Join(s.Fields, ""))) / float64(max(1, len(s.Fields)))
+		default:
+			length += float64(len(p.text))
+		}
 	}
-	if len(s.Fields) > 0 {
-		n.fields[0] = s.Fields[0]
+	return roundToInt(length)
+}
+
+// meanDigits returns the mean length of the numbers below count, if they are padded to the given width.
+func meanDigits(count, width int) float64 {
+	mean := float64(max(1, width))
+	for digits, first := 2, int64(10); first < int64(count); digits, first = digits+1, 10*first {
+		if digits > width { // The numbers from first on have one more digit.
+			mean += 1 - float64(first)/float64(count)
+		}
 	}
-	return len(n.append(nil, int(count/2)))
+	return mean
 }
 
 // names returns the values of %t.

@@ -222,3 +222,30 @@ func TestBlockSlots(t *testing.T) {
 		}
 	}
 }
+
+// A name that is one byte longer can need a larger allocation, so an estimate must agree with the real names.
+func TestMeanNameLength(t *testing.T) {
+	for _, s := range []Spec{
+		{KeyPattern: "k:%d", Count: 12_000},
+		{KeyPattern: "k:%d", Count: 21_000},
+		{KeyPattern: "k:%04d", Count: 30_000},
+		{KeyPattern: "k:{%t}:%d", Count: 32_000, Tags: Tags{Count: 500}},
+		{KeyPattern: "k:%d:%f", Count: 9000, Fields: []string{"a", "description"}},
+	} {
+		names, err := s.names(3)
+		if err != nil {
+			t.Fatal(err)
+		}
+		bytes := 0
+		for i := range names.len() {
+			bytes += len(names.append(nil, i))
+		}
+		want := (bytes + names.len()/2) / names.len()
+		s.Sample = 1000
+		sample, _ := s.names(3)
+		if estimate, sampled := s.MeanNameLength(), newKeys(sample).NameBytes; estimate != want || sampled != want {
+			t.Errorf("%d of %s: estimated %d bytes, and %d from a sample, want %d", s.Count, s.KeyPattern, estimate,
+				sampled, want)
+		}
+	}
+}

@@ -103,12 +103,12 @@ func (t truncatedZipf) fillKeys(draws []uint64, ops []wire.Op) {
 	}
 }
 
-// extraDigits returns how many bytes longer the median key name is in the full keyspace
+// extraDigits returns how many bytes longer the mean key name is in the full keyspace
 // than in the sample.
-func (n *naming) extraDigits() (digits int) {
+func (n *naming) extraDigits() (digits float64) {
 	for _, p := range n.pattern {
 		if p.verb == 'd' && n.fullCount > 0 {
-			digits += len(appendNumber(nil, n.fullCount/2, p.width)) - len(appendNumber(nil, n.count/2, p.width))
+			digits += meanDigits(n.fullCount, p.width) - meanDigits(n.count, p.width)
 		}
 	}
 	return digits

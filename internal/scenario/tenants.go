@@ -131,17 +131,22 @@ func (b *binder) countKeys(t *value, w *Workload, s *Settings) {
 	if b.hasErrors(v) {
 		return
 	}
-	each := s.bytesPerKey(w) * float64(max(1, len(w.Fields)))
+	fields := float64(max(1, len(w.Fields)))
 	if count, ok := b.counts[v]; ok {
-		w.Count, w.ResultingSize = count, int64(each*float64(count))
+		w.Count = count
+		w.ResultingSize = int64(s.bytesPerKey(w) * fields * float64(count))
 		return
 	}
 	w.ResultingSize = w.TotalSize
-	count := math.Round(float64(w.TotalSize) / each)
+	var each, count float64
+	for range 3 { // The count decides the length of the names, and so the size of a key.
+		each = s.bytesPerKey(w) * fields
+		count = math.Round(float64(w.TotalSize) / each)
+		w.Count = int(min(max(1, count), maxCount))
+	}
 	b.failIf(count < 1, v, "is less than the %.0f bytes that one key uses. Raise it or lower value_size", each)
 	b.failIf(count > maxCount, v,
 		"amounts to %.0f billion keys, which exceeds the limit of 100 billion. Lower it or raise value_size", count/1e9)
-	w.Count = int(min(max(1, count), maxCount))
 }
 
 // countKeysOf records the key counts that the total sizes in the top-level settings amount
@@ -199,9 +204,9 @@ func (s *Settings) DataSize(w *Workload) float64 {
 func (s *Settings) bytesPerKey(w *Workload) float64 {
 	overhead := cluster.MemoryOverhead(s.Cluster.Behavior().Memory, s.Cluster.HasSlots())
 	kind := keyspace.Type(max(0, slices.Index(keyspace.Types(), w.Type)))
-	sizes, sum := w.TypicalSizes(), int64(0)
+	sizes, nameLength, sum := w.TypicalSizes(), w.MeanNameLength(), int64(0)
 	for _, size := range sizes {
-		sum += overhead.EntryBytes(w.TypicalNameLength(w.TotalSize/max(100, size)), kind, int64(w.Elements), size)
+		sum += overhead.EntryBytes(nameLength, kind, int64(w.Elements), size)
 	}
 	if !w.TTL.IsZero() {
 		sum += overhead.TTL * int64(len(sizes))
