@@ -56,6 +56,8 @@ func describeMeasured(t result.Threshold) string {
 		value = "no data"
 	case t.AtLeast:
 		value = "at least " + value + " when the run ends"
+	case t.LacksKeys:
+		value += ", but only for a sample of the keys"
 	case t.DependsOnStart:
 		value += ", but the run has not settled"
 	case t.Verdict == result.Inconclusive && t.N > 1:

@@ -125,6 +125,8 @@ type Threshold struct {
 	FailedSeeds int    `json:"failed_seeds,omitzero"` // for a threshold of the SLO, the runs that are beyond the limit
 	// the verdict is inconclusive because it would differ once the run has settled; see [Strategy.Unsettled]
 	DependsOnStart bool `json:"depends_on_start,omitzero"`
+	// the verdict is inconclusive because it depends on every key, and only a sample of the keys fits in a run
+	LacksKeys bool `json:"lacks_keys,omitzero"`
 	// the value in each seed, with the largest float32 for never; nil if one is unknown, or after decoding from JSON
 	Values []float64 `json:"-"`
 }

@@ -8,22 +8,28 @@ import (
 	"hotslot/sim/wire"
 )
 
-// sampleKeys is the most keys simulated when a keyspace is sampled, about 61 per slot.
-const sampleKeys = 1_000_000
+// SampleKeys is the most keys simulated when a keyspace is sampled, about 61 per slot.
+const SampleKeys = 1_000_000
 
-// SampleAbove enables key sampling if the workload has more than the given number of keys.
-// The sample has that many keys, up to a million.
-// It does nothing if the first keys would not be representative, because the sample would
-// miss some tags or weights, or be smaller than a batch.
-func (s *Spec) SampleAbove(keys int) {
+// SampleSize returns the value of [Spec.Sample] that leaves the given number of keys, up to [SampleKeys].
+// It returns 0 if the workload has no more keys than that, or if the first keys would not be representative, because
+// the sample would miss some tags or weights, or be smaller than a batch.
+func (s *Spec) SampleSize(keys int) int {
 	fields := max(1, len(s.Fields))
 	needed := max(s.Tags.Count, s.BatchSize()/fields, len(s.Weights))
 	if s.SameSlot {
 		needed = max(needed, s.Tags.Count*s.BatchSize()/fields)
 	}
-	if numbers := max(1, min(keys, sampleKeys)/fields); product(s.Count, fields) > keys && needed <= numbers {
-		s.Sample = numbers
+	if numbers := max(1, min(keys, SampleKeys)/fields); product(s.Count, fields) > keys && needed <= numbers {
+		return numbers
 	}
+	return 0
+}
+
+// ScramblesKeys reports whether the number of keys decides which of them are hot, so that a sample has other hot keys.
+func (s *Spec) ScramblesKeys() bool {
+	const scrambled = "scrambled-zipf"
+	return s.Popularity.Kind == scrambled || s.WritePopularity != nil && s.WritePopularity.Kind == scrambled
 }
 
 // sampler returns a sampler that draws from the simulated keys with popularity p. If the

@@ -31,7 +31,7 @@ type Spec struct {
 	Key        string     `toml:"key" common:"true" about:"name of the counter's key, such as \"page:view:count\""`
 	KeyPattern string     `toml:"keys" common:"true" about:"key name template, such as \"product:%d\", where %d is a number, %t a tag and %f a field; or a list of key names"`
 	KeyList    []string   // set if the keys setting is a list
-	Count      int        `toml:"count" common:"true" default:"1" range:"1 to 100000000000" about:"number of values for %d, which runs from 0 to count-1; above 50 million keys, only a sample is simulated"`
+	Count      int        `toml:"count" common:"true" default:"1" range:"1 to 100000000000" about:"number of values for %d, which runs from 0 to count-1; above a million keys, a sample is simulated if it suffices"`
 	Sample     int        // how many of the Count keys to simulate; 0 simulates all of them
 	Fields     []string   `toml:"fields" about:"values for %f, such as [\"name\", \"price\"]; every key number is combined with every field"`
 	Tags       Tags       `toml:"tags" about:"values for %t: a number of tags, or a table of the settings below"`

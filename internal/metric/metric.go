@@ -34,6 +34,9 @@ type Info struct {
 	MayExceedWhole   bool    // a share that can be above 100%
 	Quantile         float64 // of the operations' latency, up to 1 for the maximum; 0 for other metrics
 
+	// NeedsAllKeys says that the value depends on the fate of individual keys, which a sample of them distorts.
+	NeedsAllKeys bool
+
 	Span             Span
 	Selectors        []string // selectors that the metric accepts
 	RequiredSelector string   // the one among them that it needs, if any

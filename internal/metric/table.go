@@ -30,6 +30,7 @@ var (
 		Topic: AboutThroughput, Unit: PerSecond, Selectors: byWorkload, HigherIsBetter: true,
 		Description: "useful work per second: keys and elements read or written, or jobs taken; misses, retries " +
 			"and polls do not count",
+		NeedsAllKeys: true,
 	})
 	MeanLatency = define(Info{
 		Name: "mean", Label: "mean latency",
@@ -240,11 +241,13 @@ var (
 	})
 	SlotKeysMax = define(Info{
 		Name: "slot.keys.max", Label: "keys in the largest slot at the end of the run",
-		Topic: AboutSlots,
+		Topic:        AboutSlots,
+		NeedsAllKeys: true,
 	})
 	SlotKeysMedian = define(Info{
 		Name: "slot.keys.median", Label: "median number of keys per non-empty slot",
-		Topic: AboutSlots,
+		Topic:        AboutSlots,
+		NeedsAllKeys: true,
 	})
 	KeyShareMax = define(Info{
 		Name: "key.share.max", Label: "share of the hottest key",
@@ -261,20 +264,24 @@ var (
 	StaleRate = define(Info{
 		Name: "stale.rate", Label: "stale reads",
 		Topic: AboutStaleness, Unit: Share, Common: true,
-		Description: "share of key reads that returned a stale value",
+		Description:  "share of key reads that returned a stale value",
+		NeedsAllKeys: true,
 	})
 	StaleCount = define(Info{
 		Name: "stale.count", Label: "key reads that returned a stale value",
-		Topic: AboutStaleness,
+		Topic:        AboutStaleness,
+		NeedsAllKeys: true,
 	})
 	StaleAge = define(Info{
 		Name: "stale.age", Label: "mean age of the stale values that were read",
 		Topic: AboutStaleness, Unit: Micros,
+		NeedsAllKeys: true,
 	})
 	StaleAgeMax = define(Info{
 		Name: "stale.age.max", Label: "age of the stalest read",
 		Topic: AboutStaleness, Unit: Micros,
-		Description: "age of the oldest stale value read from a local cache",
+		Description:  "age of the oldest stale value read from a local cache",
+		NeedsAllKeys: true,
 	})
 	LostWrites = define(Info{
 		Name: "lost_writes", Label: "lost writes",
@@ -284,6 +291,7 @@ var (
 	LostKeys = define(Info{
 		Name: "lost_keys", Label: "keys with lost writes",
 		Topic: AboutDataLoss, Span: Cumulative,
+		NeedsAllKeys: true,
 	})
 	CounterLost = define(Info{
 		Name: "counter.lost", Label: "lost increments",
@@ -724,10 +732,12 @@ var (
 		Topic: AboutKeys, Selectors: []string{"reason"},
 		Description: "keys that are not on any running node at the end of the run, excluding deleted, evicted and " +
 			"expired keys",
+		NeedsAllKeys: true,
 	})
 	KeysWithoutExpiry = define(Info{
 		Name: "keys.without_expiry", Label: "keys that should have a TTL but were left without one",
 		Topic: AboutKeys, Span: Cumulative,
+		NeedsAllKeys: true,
 	})
 )
 
@@ -737,32 +747,38 @@ var (
 
 	Misses = define(Info{
 		Name: "misses", Label: "reads of keys that do not exist",
-		Topic:       AboutCaching,
-		Description: "reads of keys that do not exist (keyspace_misses)",
+		Topic:        AboutCaching,
+		Description:  "reads of keys that do not exist (keyspace_misses)",
+		NeedsAllKeys: true,
 	})
 	HitRate = define(Info{
 		Name: "hit_rate", Label: "hit ratio",
 		Topic: AboutCaching, Unit: Share, HigherIsBetter: true, Compare: inPoints,
-		Description: "hit ratio of the nodes: the share of key reads that find the key",
+		Description:  "hit ratio of the nodes: the share of key reads that find the key",
+		NeedsAllKeys: true,
 	})
 	CacheHitRate = define(Info{
 		Name: "cache.hit_rate", Label: "local cache hit ratio",
 		Topic: AboutCaching, Unit: Share, Selectors: byWorkload, HigherIsBetter: true, Common: true, Compare: inPoints,
-		Description: "hit ratio of the local caches, in which each key of an MGET counts as one read",
+		Description:  "hit ratio of the local caches, in which each key of an MGET counts as one read",
+		NeedsAllKeys: true,
 	})
 	CacheHits = define(Info{
 		Name: "cache.hits", Label: "reads served by the local caches",
 		Topic: AboutCaching, Selectors: byWorkload, HigherIsBetter: true,
+		NeedsAllKeys: true,
 	})
 	CacheKeys = define(Info{
 		Name: "cache.keys", Label: "entries in all local caches",
-		Topic:       AboutCaching,
-		Description: "entries at which the local caches settle, including expired ones that have not been replaced",
+		Topic:        AboutCaching,
+		Description:  "entries at which the local caches settle, including expired ones that have not been replaced",
+		NeedsAllKeys: true,
 	})
 	CacheBytes = define(Info{
 		Name: "cache.bytes", Label: "local cache size",
 		Topic: AboutCaching, Unit: Bytes, Compare: Comparison{Scale: coarse, Resolution: 1e6},
-		Description: "size at which the local caches of all processes settle",
+		Description:  "size at which the local caches of all processes settle",
+		NeedsAllKeys: true,
 	})
 	RefusedRate = define(Info{
 		Name: "refused.rate", Label: "refused operations",
@@ -772,7 +788,8 @@ var (
 	CoalescedCount = define(Info{
 		Name: "coalesced.count", Label: "reads that shared the result of an identical read in flight",
 		Topic: AboutCaching, Selectors: byWorkload,
-		Description: "reads that shared the result of an identical read in flight (request coalescing)",
+		Description:  "reads that shared the result of an identical read in flight (request coalescing)",
+		NeedsAllKeys: true,
 	})
 	BufferAgeMax = define(Info{
 		Name: "buffer.age.max", Label: "longest time that a client buffered an acknowledged write",
@@ -789,17 +806,20 @@ var (
 	})
 	TrackingKeys = define(Info{
 		Name: "tracking.keys", Label: "keys in the tracking tables of all nodes at the end of the run",
-		Topic: AboutCaching,
+		Topic:        AboutCaching,
+		NeedsAllKeys: true,
 	})
 	TrackingItems = define(Info{
 		Name: "tracking.items", Label: "tracked pairs of key and client",
-		Topic:       AboutCaching,
-		Description: "(key, client) pairs in the tracking tables at the end of the run (tracking_total_items)",
+		Topic:        AboutCaching,
+		Description:  "(key, client) pairs in the tracking tables at the end of the run (tracking_total_items)",
+		NeedsAllKeys: true,
 	})
 	Invalidations = define(Info{
 		Name: "invalidations", Label: "invalidation messages per second",
 		Topic: AboutCaching, Unit: PerSecond, Span: WholeRun,
-		Description: "invalidation messages per second, including the warm-up",
+		Description:  "invalidation messages per second, including the warm-up",
+		NeedsAllKeys: true,
 	})
 )
 
@@ -852,30 +872,36 @@ var (
 	OriginRate = define(Info{
 		Name: "origin.rate", Label: "database reads",
 		Topic: AboutOrigin, Unit: PerSecond, Span: Series,
-		Description: "reads per second on the origin database behind the cache",
+		Description:  "reads per second on the origin database behind the cache",
+		NeedsAllKeys: true,
 	})
 	OriginPeak = define(Info{
 		Name: "origin.peak", Label: "peak database reads",
 		Topic: AboutOrigin, Unit: PerSecond,
-		Description: "reads per second on the origin database in its busiest time bucket",
+		Description:  "reads per second on the origin database in its busiest time bucket",
+		NeedsAllKeys: true,
 	})
 	OriginUtilization = define(Info{
 		Name: "origin.utilization", Label: "database utilization",
 		Topic: AboutOrigin, Unit: Share, IsUtilization: true, Compare: inPoints,
-		Description: "utilization of the origin database",
+		Description:  "utilization of the origin database",
+		NeedsAllKeys: true,
 	})
 	OriginMean = define(Info{
 		Name: "origin.mean", Label: "mean latency of the origin database",
 		Topic: AboutOrigin, Unit: Micros,
-		Description: "mean latency of the origin database, including queueing",
+		Description:  "mean latency of the origin database, including queueing",
+		NeedsAllKeys: true,
 	})
 	OriginP99 = define(Info{
 		Name: "origin.p99", Label: "99th percentile latency of the origin database",
 		Topic: AboutOrigin, Unit: Micros,
+		NeedsAllKeys: true,
 	})
 	OriginMax = define(Info{
 		Name: "origin.max", Label: "maximum latency of the origin database",
 		Topic: AboutOrigin, Unit: Micros,
+		NeedsAllKeys: true,
 	})
 )
 
@@ -911,11 +937,13 @@ var (
 	})
 	LFUCounterMax = define(Info{
 		Name: "lfu.counter.max", Label: "highest LFU access counter at the end of the run",
-		Topic: AboutKeys,
+		Topic:        AboutKeys,
+		NeedsAllKeys: true,
 	})
 	ListLengthMax = define(Info{
 		Name: "list.length.max", Label: "peak length of the longest list",
 		Topic: AboutKeys, Span: WholeRun,
+		NeedsAllKeys: true,
 	})
 	ListEvicted = define(Info{
 		Name: "list.evicted", Label: "evicted elements",

@@ -28,8 +28,8 @@ type Abridgment struct {
 	WithoutSLO bool
 	// KeysAbove, if not 0, samples the keys of every workload that has more.
 	KeysAbove int
-	// AllKeys turns off the sampling that the keys of applications get by default, and starts with the keys that
-	// would have expired. Real servers are filled with them all.
+	// AllKeys turns off sampling as far as the keys fit, and starts with the keys that would have expired. Real
+	// servers are filled with them all.
 	AllKeys bool
 	// WithoutRare leaves out what is too rare for the duration: pauses, snapshots, bursts and commands.
 	WithoutRare bool

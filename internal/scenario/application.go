@@ -240,7 +240,7 @@ func (s *Settings) sampleApplications() {
 	}
 	for i := range s.Workloads {
 		if w := &s.Workloads[i]; s.ApplicationOf(w.Name) != nil {
-			w.SampleAbove(application.SampleKeys)
+			w.Sample = cmp.Or(w.SampleSize(application.SampleKeys), w.Sample)
 		}
 	}
 }

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 
+	"hotslot/internal/metric"
 	"hotslot/internal/patch"
 )
 
@@ -18,6 +19,10 @@ type Variant struct {
 	Base  string      // the strategy to start from; if empty, the shared settings
 	Name  string      // of the resulting strategy; by default Base
 	Patch patch.Patch // further settings of that strategy, which take precedence over the command line
+
+	// Judged holds metrics that the caller will judge, besides those in the file's thresholds. They help to decide
+	// whether a sample of the keys will do.
+	Judged []metric.ID
 
 	Abridgment
 }

@@ -13,6 +13,7 @@ import (
 	"hotslot/sim/fault"
 	"hotslot/sim/node"
 	"hotslot/sim/wire"
+	"hotslot/workloads"
 )
 
 // Cluster size limits.
@@ -37,10 +38,7 @@ func (b *binder) check(tree *value, s *Settings) {
 		b.failIf(s.Client.Cache.Tracks(), tree.at("client.cache.invalidate"), tracksBehindProxy)
 	}
 	b.checkOrigin(tree.find("origin"), s)
-	s.SampleAbove(maxSimulatedKeys)
-	if !b.needsAllKeys {
-		s.sampleApplications()
-	}
+	s.SampleAbove(workloads.SampleKeys) // see [loader.chooseKeys]
 	for i := range s.Workloads {
 		if w := &s.Workloads[i]; b.needsAllKeys && !w.TTL.IsZero() {
 			w.Prefill = new(w.PrefillRatio())

@@ -23,28 +23,23 @@ func (s *Settings) Data() result.Data {
 	for _, a := range s.Applications {
 		d.Keyspaces = append(d.Keyspaces, s.recordedKeyspaces(a)...)
 	}
-	var groups [][]*Workload // that share their keys
-	for i := range s.Workloads {
-		w := &s.Workloads[i]
-		if s.ApplicationOf(w.Name) != nil || !w.Kind.Accepts("keys") && w.Recording == nil {
-			continue
+	for _, group := range s.keyGroups() {
+		group = slices.DeleteFunc(group, func(w *Workload) bool {
+			return s.ApplicationOf(w.Name) != nil || !w.Kind.Accepts("keys") && w.Recording == nil
+		})
+		if len(group) > 0 {
+			d.Keyspaces = append(d.Keyspaces, s.sharedKeyspace(group))
 		}
-		if j := slices.IndexFunc(groups, func(g []*Workload) bool { return g[0].sameKeys(w) }); j >= 0 {
-			groups[j] = append(groups[j], w)
-		} else {
-			groups = append(groups, []*Workload{w})
-		}
-		for _, c := range s.callsOf(w) {
-			if c.IteratesKeys() {
-				if d.Scans == nil {
-					d.Scans = map[string]float64{}
+		for _, w := range group {
+			for _, c := range s.callsOf(w) {
+				if c.IteratesKeys() {
+					if d.Scans == nil {
+						d.Scans = map[string]float64{}
+					}
+					d.Scans[c.String()] += c.rate
 				}
-				d.Scans[c.String()] += c.rate
 			}
 		}
-	}
-	for _, g := range groups {
-		d.Keyspaces = append(d.Keyspaces, s.sharedKeyspace(g))
 	}
 	return d
 }

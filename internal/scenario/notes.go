@@ -108,11 +108,8 @@ func (s *Settings) timedNote(path, format string, args ...any) string {
 func (s *Settings) workloadNotes(i int) (notes []string) {
 	w, run := &s.Workloads[i], s.Warmup+s.Duration
 	note := func(path, format string, args ...any) { notes = append(notes, s.timedNote(path, format, args...)) }
-	if w.Sample > 0 && (w.TotalSize == 0 || s.countsMisses(w)) {
-		notes = append(notes,
-			fmt.Sprintf("workload.%s.count: simulating a sample of %d out of %d keys. Memory and hot-key shares "+
-				"reflect all keys, and key counts are extrapolated. Expirations, "+
-				"misses and local cache hits reflect only the sample", w.Name, w.Sample, w.Count))
+	if w.Sample > 0 {
+		notes = append(notes, samplingNote(w))
 	}
 	// Allow a 1% shortfall, which may just be the gap after the last command.
 	if ends := w.ReplayEnd(); ends > 0 && ends < run-run/100 {

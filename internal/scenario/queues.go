@@ -71,7 +71,6 @@ func (b *binder) checkConsumers(t *value, w *Workload, s *Settings) {
 		"with an origin database, every key is a cache entry and not a queue. Remove [origin]")
 	b.failIf(len(s.Workloads) > maxWorkloadsWithConsumers, t,
 		"a scenario with consumers can have at most %d workloads", maxWorkloadsWithConsumers)
-	b.failIf(w.Sample > 0, t.at("count"), "%d queues are too many to simulate. Lower count", w.Count)
 	for _, key := range []string{
 		"flush_interval", "queue_rate", "stored_size", "distinct_integers", "then_expire", "split",
 		"chunk_size", "chunk_first", "order", "value_sizes", "write_popularity", "weights", "tag_weights",

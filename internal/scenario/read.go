@@ -152,6 +152,9 @@ func (in input) load(earlier *shared) (*Scenario, error) {
 	if !in.variant.WithoutSLO {
 		l.slo(opts.SLO)
 	}
+	if len(l.errs) == 0 {
+		l.chooseKeys()
+	}
 	l.selectStrategies(l.selected)
 	if err := l.errs.orNil(); err != nil {
 		return nil, err

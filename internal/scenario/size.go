@@ -7,31 +7,17 @@ import (
 	"time"
 
 	"hotslot/internal/scenario/schema"
-	"hotslot/sim/fault"
 	"hotslot/sim/queue"
 	"hotslot/sim/wire"
 )
 
 // Limits on the size of a single run.
 const (
-	maxRunTime       = 10 * 24 * time.Hour
-	maxOperations    = 1e10      // open-loop operations; about an hour of CPU time
-	maxWorkers       = 1_000_000 // per workload
-	maxRunBytes      = 8e9
-	maxSimulatedKeys = 50_000_000 // per workload; larger key spaces are sampled
+	maxRunTime    = 10 * 24 * time.Hour
+	maxOperations = 1e10      // open-loop operations; about an hour of CPU time
+	maxWorkers    = 1_000_000 // per workload
+	maxRunBytes   = 8e9
 )
-
-// SampleAbove enables key sampling for each workload with more than the given number
-// of keys. It does nothing if slots migrate, because migration time depends on every
-// key.
-func (s *Settings) SampleAbove(keys int) {
-	if slices.ContainsFunc(s.Events, fault.Event.MovesSlots) {
-		return
-	}
-	for i := range s.Workloads {
-		s.Workloads[i].SampleAbove(keys)
-	}
-}
 
 // checkTableCounts reports whether tree has few enough workloads and events, and records an error if not. The time to
 // decode and check them grows faster than their number, so this comes first.

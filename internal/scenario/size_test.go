@@ -16,7 +16,8 @@ func TestMemoryLimit(t *testing.T) {
 			"client.connections: the simulation would need 91 GB of memory"},
 		{"client.processes=10000 client.connections=10000", ""},
 		{"workload.w.count=50000000", ""},
-		{"workload.w.count=50000000 workload.w.copies=8", "workload: the simulation would need 17 GB of memory"},
+		{"workload.w.count=50000000 workload.w.copies=8 event.e.at=1s event.e.do=rebalance", // needs every key
+			"workload: the simulation would need 17 GB of memory"},
 	} {
 		const text = "[workload.w]\nkind = \"keys\"\nkeys = \"k:%d\"\ncount = 10\nrate = \"1k/s\"\n"
 		_, err := Parse("f", []byte(text), Options{Set: strings.Fields(test.set)})

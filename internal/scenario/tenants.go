@@ -10,7 +10,6 @@ import (
 	"hotslot/internal/text"
 	"hotslot/sim"
 	"hotslot/sim/cluster"
-	"hotslot/sim/fault"
 	"hotslot/sim/keyspace"
 	"hotslot/workloads"
 )
@@ -107,19 +106,7 @@ func (b *binder) applyPortions(all *value, s *Settings) {
 	for i := range s.Workloads {
 		b.splitOffTenants(all, &s.Workloads[i], s)
 	}
-	if slices.ContainsFunc(s.Events, fault.Event.MovesSlots) {
-		return
-	}
-	for i := range s.Workloads {
-		// The exact keys of such a workload are not known anyway, and a sample starts faster.
-		if w := &s.Workloads[i]; w.TotalSize > 0 {
-			w.SampleAbove(maxDerivedKeys)
-		}
-	}
 }
-
-// maxDerivedKeys is the number of keys above which a workload with total_size is sampled.
-const maxDerivedKeys = 1_000_000
 
 // countKeys sets the key count of w from its total size. A strategy that keeps the total
 // size also keeps the count, so that smaller values or a newer version save memory.
@@ -274,13 +261,6 @@ func (b *binder) splitOffTenants(all *value, whole *Workload, s *Settings) {
 // tenants. Its rate and count are then lower than the scenario's settings, which are totals.
 func (s *Settings) HasTenants(workload string) bool {
 	return slices.ContainsFunc(s.Workloads, func(w Workload) bool { return w.PartOf == workload })
-}
-
-// countsMisses reports whether the results for w depend on which individual keys exist or
-// are cached, which sampling distorts.
-func (s *Settings) countsMisses(w *Workload) bool {
-	return !w.TTL.IsZero() || w.HasMissingKeys() || s.CacheOf(w).Enabled() || s.Proxy.Cache.Enabled() ||
-		s.Origin.Enabled()
 }
 
 // CountWithTenants returns the number of keys of w as a scenario writes it, which includes those of its tenants.

@@ -46,6 +46,10 @@ func (e *experiment) judgeSLO(s *result.Strategy, settings *scenario.Settings, p
 			judged.Verdict, judged.DependsOnStart = result.Inconclusive, true
 			judged.Reason = "the run has not settled, and its start decides the verdict"
 		}
+		if t.Quantity.Metric.Info().NeedsAllKeys && settings.LacksKeys() {
+			judged.Verdict, judged.LacksKeys = result.Inconclusive, true
+			judged.Reason = "it depends on every key, and only a sample of the keys fits"
+		}
 		if slo.Unfinished != nil && slices.Contains(e.values(s.Name, t.Quantity, paired), unknowable) {
 			judged.Verdict = result.Inconclusive // Its window may be yet to come.
 		}

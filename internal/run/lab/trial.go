@@ -194,6 +194,9 @@ func (t *Trial) load() (*scenario.Scenario, error) {
 	v := t.variant
 	v.Name, v.Patch, v.WithoutSLO = t.name(), t.changes(), true
 	v.IsExcerpt = t.isExcerpt()
+	for _, l := range t.Limits {
+		v.Judged = append(v.Judged, l.Quantity.Metric)
+	}
 	s, err := t.base.Apply(v)
 	if err != nil {
 		return nil, err

@@ -1,0 +1,127 @@
+package scenario
+
+import (
+	"strings"
+	"testing"
+
+	"hotslot/internal/metric"
+)
+
+// tenMillionKeys lasts 10 s, in which it sends 100,000 operations.
+const tenMillionKeys = `warmup = "0s"
+duration = "10s"
+workload.w = { kind = "keys", keys = "k:%d", count = 10_000_000, value_size = "1KB", rate = "10k/s" }
+`
+
+// simulatedKeys says how the workloads of s are simulated.
+func simulatedKeys(s *Scenario) string {
+	var all []string
+	for _, w := range s.Strategies[0].Settings.Workloads {
+		switch {
+		case w.LacksKeys:
+			all = append(all, "lacking")
+		case w.Sample > 0:
+			all = append(all, "sample")
+		default:
+			all = append(all, "all")
+		}
+	}
+	return strings.Join(all, " ")
+}
+
+func TestWhichKeysAreSimulated(t *testing.T) {
+	const (
+		setex   = "workload.w.mix={get=0.5,setex=0.5} "
+		evicts  = "node.maxmemory_policy=allkeys-lru "
+		hitRate = `slo=["hit_rate>90%"] `
+		other   = `workload.x={kind="keys",rate="1/s",keys=`
+	)
+	for _, test := range []struct{ name, set, want string }{
+		{"plain reads", "", "sample"},
+		{"a million keys", "workload.w.count=1000000", "all"},
+		{"a migration", "event.e.at=1s event.e.do=rebalance", "all"},
+		{"a limit on latency", `slo=["p99<1ms"]`, "sample"},
+		{"a limit on misses", hitRate, "all"},
+		{"few deletes", "workload.w.mix={get=0.9,del=0.1}", "sample"},
+		{"many deletes", "workload.w.mix={get=0.5,del=0.5}", "all"},
+		{"many deletes at a higher load", "workload.w.mix={get=0.9,del=0.1} load=5", "all"},
+		{"writes keep every key alive", setex + "workload.w.ttl=24h", "sample"},
+		{"writes keep some keys alive", setex + "workload.w.ttl=10m", "all"},
+		{"writes keep some keys alive at first",
+			setex + `workload.w.ttl=24h workload.w.rate=100/s workload.w.steps=[{at="1s",rate="10k/s"}]`, "all"},
+		{"many keys expire", setex + "workload.w.ttl=1m workload.w.prefill=1", "all"},
+		{"missing keys stay missing", "workload.w.prefill=0.5", "sample"},
+		{"missing keys are written", "workload.w.prefill=0 workload.w.mix={set=1}", "all"},
+		{"plenty of memory", evicts + "node.maxmemory=8GB", "sample"},
+		{"eviction", evicts + "node.maxmemory=2GB", "all"},
+		{"no eviction", "node.maxmemory=2GB", "sample"},
+		{"a small local cache", "client.cache.entries=10000 client.cache.ttl=1s", "sample"},
+		{"a large local cache", "client.cache.entries=100000 client.cache.ttl=1s", "all"},
+		{"a write buffer", "workload.w.mix={incr=1} workload.w.flush_interval=5s client.processes=1", "all"},
+		{"an origin", "origin.concurrency=10", "all"},
+		{"growing lists", "workload.w.mix={lpush=1}", "all"},
+		{"scrambled hot keys", "workload.w.popularity=scrambled-zipf(0.99)", "all"},
+		{"too many keys", hitRate + "workload.w.count=60000000", "lacking"},
+		{"too many keys together", hitRate + "workload.w.count=45000000 " + other + `"x:%d",count=9000000}`,
+			"lacking all"},
+		{"shared keys", other + `"k:%d",count=10000000,ttl="1m",mix={setex=1}}`, "all all"},
+		{"other keys", other + `"x:%d",count=10000000,ttl="1m",mix={setex=1}}`, "sample all"},
+	} {
+		s, err := Parse("f", []byte(tenMillionKeys), Options{Set: strings.Fields(test.set)})
+		if err != nil {
+			t.Errorf("%s: %v", test.name, err)
+		} else if got := simulatedKeys(s); got != test.want {
+			t.Errorf("%s: got %q, want %q", test.name, got, test.want)
+		}
+	}
+}
+
+// A count and a total size follow one rule, and the notes say which keys are simulated.
+func TestCountAndTotalSizeAreSampledAlike(t *testing.T) {
+	const sample = "workload.w: simulating a sample of 1M of the "
+	for _, test := range []struct{ count, size, slo, want, note string }{
+		{"10_000_000", "11GB", "p99 < 1ms", "sample", "Memory and load reflect all"},
+		{"10_000_000", "11GB", "hit_rate > 90%", "all", ""},
+		{"90_000_000", "99GB", "hit_rate > 90%", "lacking", "reflect only the sample"},
+	} {
+		for _, amount := range []string{"count = " + test.count, `total_size = "` + test.size + `"`} {
+			text := strings.Replace(tenMillionKeys, "count = 10_000_000", amount, 1)
+			s, err := Parse("f", []byte(text), Options{SLO: []string{test.slo}})
+			if err != nil {
+				t.Fatal(err)
+			}
+			got, notes := simulatedKeys(s), strings.Join(s.Notes(), "\n")
+			isNoted := strings.HasPrefix(notes, sample)
+			if got != test.want || isNoted != (test.note != "") || !strings.Contains(notes, test.note) {
+				t.Errorf("%s, %s: got %q with notes %q, want %q with %q", amount, test.slo, got, notes, test.want,
+					test.note)
+			}
+		}
+	}
+}
+
+// The limits of a search count like those of the file, and a short run still gets its sample.
+func TestVariantsChooseTheirKeys(t *testing.T) {
+	s, err := Parse("f", []byte(tenMillionKeys), Options{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	misses := []metric.ID{metric.Misses}
+	for _, test := range []struct {
+		variant Variant
+		want    string
+	}{
+		{Variant{Judged: []metric.ID{metric.P99}}, "sample"},
+		{Variant{Judged: misses}, "all"},
+		{Variant{Judged: misses, Abridgment: Abridgment{KeysAbove: 30_000}}, "sample"},
+		{Variant{Abridgment: Abridgment{AllKeys: true}}, "all"},
+	} {
+		changed, err := s.Apply(test.variant)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if got := simulatedKeys(changed); got != test.want {
+			t.Errorf("%+v: got %q, want %q", test.variant, got, test.want)
+		}
+	}
+}
