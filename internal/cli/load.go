@@ -75,14 +75,37 @@ func (m *Main) load(ctx context.Context, files []string, opts scenario.Options,
 	return loaded, status
 }
 
-// loadForSearch is like load for the one scenario of a search, but also applies [Main.declineInvented].
-// It has printed any error that it returns.
+// loadForSearch is like load for the one scenario of a search, but also applies [Main.declineInvented] and
+// [Main.declineLackingKeys]. It has printed any error that it returns.
 func (m *Main) loadForSearch(ctx context.Context, file string, opts scenario.Options) (*scenario.Scenario, error) {
 	loaded, status := m.load(ctx, []string{file}, opts)
 	if status != exitPassed {
 		return nil, status
 	}
-	return loaded[0], m.declineInvented(file, &loaded[0].Basis.Evidence)
+	s := loaded[0]
+	if err := m.declineInvented(file, &s.Basis.Evidence); err != nil {
+		return s, err
+	}
+	return s, m.declineLackingKeys(file, s)
+}
+
+// declineLackingKeys warns of each sample of keys that distorts the baseline of s. It returns exitInconclusive if that
+// leaves an objective without a verdict, since no run could then pass.
+func (m *Main) declineLackingKeys(file string, s *scenario.Scenario) error {
+	baseline := &s.Strategies[s.Baseline()]
+	for _, w := range baseline.Settings.Workloads {
+		if w.LacksKeys {
+			m.warn("%s: note: %s", file, text.Key(w.SamplingNote()))
+		}
+	}
+	for _, t := range s.SLOOf(baseline.Name) {
+		if baseline.Settings.LacksKeysFor(t.Quantity.Metric) {
+			m.warn("%s: a sample of the keys cannot decide %s. Simulate every key, or remove that objective",
+				file, t.Expr)
+			return exitInconclusive
+		}
+	}
+	return nil
 }
 
 // fitSpeed returns s with the speed that gives its measured CPU, if it states one, and prints that speed.

@@ -109,7 +109,7 @@ func (s *Settings) workloadNotes(i int) (notes []string) {
 	w, run := &s.Workloads[i], s.Warmup+s.Duration
 	note := func(path, format string, args ...any) { notes = append(notes, s.timedNote(path, format, args...)) }
 	if w.Sample > 0 {
-		notes = append(notes, samplingNote(w))
+		notes = append(notes, w.SamplingNote())
 	}
 	// Allow a 1% shortfall, which may just be the gap after the last command.
 	if ends := w.ReplayEnd(); ends > 0 && ends < run-run/100 {

@@ -86,14 +86,16 @@ func (s *Settings) restoreKeys(wantsAll bool) {
 	if len(groups) == 0 {
 		return
 	}
-	// On a miss, the origin is asked for one particular key, and a full node evicts particular ones.
-	wantsAll = wantsAll || s.Origin.Enabled() || s.mayEvict()
+	wantsAll = wantsAll || s.mayEvict() // A sample keeps fewer of the popular keys.
 	slices.SortFunc(groups, func(a, b []*Workload) int {
 		return cmp.Or(cmp.Compare(countOf(*a[0]), countOf(*b[0])), strings.Compare(a[0].KeyPattern, b[0].KeyPattern))
 	})
 	room := maxRestoredKeys
 	for _, group := range groups {
-		if !wantsAll && s.sampleSuffices(group) {
+		// Even a few more hits would take much of the load off an origin.
+		drifts := s.sampleDrifts(group) || s.Origin.Enabled()
+		hasOtherLoad := slices.ContainsFunc(group, func(w *Workload) bool { return w.Resizes() || w.ScramblesKeys() })
+		if !wantsAll && !drifts && !hasOtherLoad {
 			continue
 		}
 		sample, keys := group[0].Sample, countOf(*group[0])
@@ -103,7 +105,7 @@ func (s *Settings) restoreKeys(wantsAll bool) {
 			continue
 		}
 		for _, w := range group {
-			w.Sample, w.LacksKeys = sample, true
+			w.Sample, w.LacksKeys = sample, drifts
 		}
 	}
 }
@@ -122,14 +124,12 @@ func (s *Settings) mayEvict() bool {
 	return bytes > nearlyFull*data.Limit
 }
 
-// sampleSuffices reports whether the sample of group gives nearly the same load as all of its keys would.
-func (s *Settings) sampleSuffices(group []*Workload) bool {
+// sampleDrifts reports whether many more or fewer reads would find their key in the sample of group than among all
+// of its keys, either on a node or in a client.
+func (s *Settings) sampleDrifts(group []*Workload) bool {
 	// The shares of the keys that may be in the wrong state when the run ends. The limit is lower for errors
 	// that save the nodes work, because those can turn a miss into a pass.
 	const maxHarsher, maxKinder = 0.05, 0.02
-	if slices.ContainsFunc(group, func(w *Workload) bool { return w.Resizes() || w.ScramblesKeys() }) {
-		return false
-	}
 	run, seconds := s.runTime().Seconds(), s.runTime().Seconds()
 	var expired, inClients float64
 	for _, w := range group {
@@ -147,7 +147,7 @@ func (s *Settings) sampleSuffices(group []*Workload) bool {
 	}
 	harsher := expired + float64(missing*refilled)
 	kinder := (float64(traffic.deletes*seconds) + inClients) / sample
-	return harsher <= maxHarsher && kinder <= maxKinder
+	return harsher > maxHarsher || kinder > maxKinder
 }
 
 // missingWhenSettled returns the share of the keys of group that their initial rates do not keep alive.
@@ -165,19 +165,18 @@ func (s *Settings) missingWhenSettled(group []*Workload) float64 {
 	return 1 - alive/float64(countOf(*group[0]))
 }
 
-// LacksKeys reports whether a result depends on more keys than can be simulated.
-func (s *Settings) LacksKeys() bool {
-	return slices.ContainsFunc(s.Workloads, func(w Workload) bool { return w.LacksKeys })
+// LacksKeysFor reports whether the value of a metric means nothing, because it needs more keys than fit in a run.
+func (s *Settings) LacksKeysFor(id metric.ID) bool {
+	return id.Info().NeedsAllKeys && slices.ContainsFunc(s.Workloads, func(w Workload) bool { return w.LacksKeys })
 }
 
-// samplingNote returns the note on w, which must be sampled.
-func samplingNote(w *Workload) string {
-	note := fmt.Sprintf("workload.%s: simulating a sample of %s of the %s keys", w.Name,
-		text.Compact.Short(float64(w.StoredKeys())), text.Compact.Short(float64(countOf(*w))))
+// SamplingNote returns the note on the sample of w, which must have one.
+func (w *Workload) SamplingNote() string {
+	note := fmt.Sprintf("workload.%s: simulating a sample of %s of the %s keys. Memory reflects all of them, but ",
+		w.Name, text.Compact.Short(float64(w.StoredKeys())), text.Compact.Short(float64(countOf(*w))))
 	if !w.LacksKeys {
-		return note + ". Memory and load reflect all of them"
+		return note + "misses and stale reads only the sample"
 	}
-	return note + fmt.Sprintf(", because at most %s fit. Memory reflects all of them, but misses, evictions, "+
-		"expirations and cache hits reflect only the sample, and may be far too good",
-		text.Compact.Short(maxRestoredKeys))
+	return note + fmt.Sprintf("misses and cache hits can be far off. To simulate every key, divide the keys, "+
+		"the rates and the primaries until at most %s keys remain", text.Compact.Short(maxRestoredKeys))
 }

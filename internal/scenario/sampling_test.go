@@ -61,9 +61,10 @@ func TestWhichKeysAreSimulated(t *testing.T) {
 		{"an origin", "origin.concurrency=10", "all"},
 		{"growing lists", "workload.w.mix={lpush=1}", "all"},
 		{"scrambled hot keys", "workload.w.popularity=scrambled-zipf(0.99)", "all"},
-		{"too many keys", hitRate + "workload.w.count=60000000", "lacking"},
+		{"too many keys", hitRate + "workload.w.count=60000000", "sample"},
+		{"too many keys that come and go", "workload.w.mix={del=1} workload.w.count=60000000", "lacking"},
 		{"too many keys together", hitRate + "workload.w.count=45000000 " + other + `"x:%d",count=9000000}`,
-			"lacking all"},
+			"sample all"},
 		{"shared keys", other + `"k:%d",count=10000000,ttl="1m",mix={setex=1}}`, "all all"},
 		{"other keys", other + `"x:%d",count=10000000,ttl="1m",mix={setex=1}}`, "sample all"},
 	} {
@@ -80,9 +81,9 @@ func TestWhichKeysAreSimulated(t *testing.T) {
 func TestCountAndTotalSizeAreSampledAlike(t *testing.T) {
 	const sample = "workload.w: simulating a sample of 1M of the "
 	for _, test := range []struct{ count, size, slo, want, note string }{
-		{"10_000_000", "11GB", "p99 < 1ms", "sample", "Memory and load reflect all"},
+		{"10_000_000", "11GB", "p99 < 1ms", "sample", "only the sample"},
 		{"10_000_000", "11GB", "hit_rate > 90%", "all", ""},
-		{"90_000_000", "99GB", "hit_rate > 90%", "lacking", "reflect only the sample"},
+		{"90_000_000", "99GB", "hit_rate > 90%", "sample", "only the sample"},
 	} {
 		for _, amount := range []string{"count = " + test.count, `total_size = "` + test.size + `"`} {
 			text := strings.Replace(tenMillionKeys, "count = 10_000_000", amount, 1)

@@ -46,7 +46,7 @@ func (e *experiment) judgeSLO(s *result.Strategy, settings *scenario.Settings, p
 			judged.Verdict, judged.DependsOnStart = result.Inconclusive, true
 			judged.Reason = "the run has not settled, and its start decides the verdict"
 		}
-		if t.Quantity.Metric.Info().NeedsAllKeys && settings.LacksKeys() {
+		if settings.LacksKeysFor(t.Quantity.Metric) {
 			judged.Verdict, judged.LacksKeys = result.Inconclusive, true
 			judged.Reason = "it depends on every key, and only a sample of the keys fits"
 		}
