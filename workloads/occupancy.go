@@ -1,6 +1,10 @@
 package workloads
 
-import "hotslot/sim"
+import (
+	"cmp"
+
+	"hotslot/sim"
+)
 
 // A band is a number of keys that are about equally popular, and their share of the operations.
 type band struct{ keys, share float64 }
@@ -29,6 +33,29 @@ func (p Popularity) bands(count int) (all []band) {
 		return all
 	}
 	return []band{{n, 1}}
+}
+
+// EachUnsampled calls yield for each group of about equally popular keys that the sample of s leaves out. Its
+// arguments are the size of the group per key of the sample, and the share of the commands on the coldest key of the
+// sample that are meant for each key of the group. The popularity is that of the writes, and s must have a sample.
+func (s *Spec) EachUnsampled(yield func(keys, share float64)) {
+	popularity, sample := *cmp.Or(s.WritePopularity, &s.Popularity), float64(s.Sample)
+	var unsampled []band
+	var rank, coldest float64
+	for _, b := range popularity.bands(s.Count) {
+		each, beyond := b.share/b.keys, min(b.keys, rank+b.keys-sample)
+		if rank < sample {
+			coldest = each
+		}
+		if beyond > 0 {
+			unsampled = append(unsampled, band{beyond, float64(each * beyond)})
+			coldest += each * beyond / sample
+		}
+		rank += b.keys
+	}
+	for _, b := range unsampled {
+		yield(b.keys/sample, b.share/b.keys/coldest)
+	}
 }
 
 // DistinctKeys estimates how many of count keys are used by the given number of random operations.

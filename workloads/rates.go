@@ -93,13 +93,10 @@ func (w weightedTags) eachRange(yield rangeFunc) {
 func (f foldedSampler) eachRange(yield rangeFunc) {
 	everywhere := 0.0
 	f.all.eachRange(func(first, end int, each float64) {
-		everywhere += float64(each * float64((end-first)/f.count))
-		from := first % f.count
-		to := from + (end-first)%f.count
-		yield(from, min(to, f.count), each)
-		yield(0, max(0, to-f.count), each)
+		everywhere += float64(each * float64(max(0, end-max(first, f.count))))
+		yield(min(first, f.count), min(end, f.count), each)
 	})
-	yield(0, f.count, everywhere)
+	yield(0, f.count, everywhere/float64(f.count))
 }
 
 func (t truncatedZipf) eachRange(yield rangeFunc) {

@@ -63,13 +63,18 @@ func zipfWeight(first, end int, theta float64) float64 {
 	return (sim.Pow(to, 1-theta) - sim.Pow(from, 1-theta)) / (1 - theta)
 }
 
-// foldedSampler maps key numbers from the full keyspace into the sample, modulo its size.
+// foldedSampler draws from the full keyspace. The traffic of the numbers beyond the sample is spread evenly over it.
 type foldedSampler struct {
 	all   sampler
 	count int
 }
 
-func (f foldedSampler) number(draw uint64) int { return f.all.number(draw) % f.count }
+func (f foldedSampler) number(draw uint64) int {
+	if n := f.all.number(draw); n < f.count {
+		return n
+	}
+	return sim.Below(sim.Mix(draw), f.count)
+}
 
 // truncatedZipf is a Zipf sampler with a table for the first ranks only. The traffic of all
 // later ranks is spread evenly over the sample.

@@ -9,6 +9,7 @@ import (
 
 	"hotslot/result"
 	"hotslot/sim"
+	"hotslot/sim/cache"
 	"hotslot/sim/cluster"
 	"hotslot/sim/wire"
 	"hotslot/workloads"
@@ -221,9 +222,11 @@ func (s *Settings) Owner(group []*Workload) *Workload {
 func (s *Settings) KeySet(group []*Workload) cluster.KeySet {
 	owner := s.Owner(group)
 	set := cluster.KeySet{Stated: owner.PrefillRatio()}
-	set.Weight = 1
 	if owner.Sample > 0 {
-		set.Weight = float64(owner.Count) / float64(owner.Sample)
+		writer := s.busiest(group, func(t keyTraffic) float64 { return t.creates })
+		writer.EachUnsampled(func(keys, share float64) {
+			set.Others = append(set.Others, cache.Others{Keys: keys, Share: share})
+		})
 	}
 	var hasPrefill, hasSize, hasUnknownWrites bool
 	for _, w := range group {

@@ -22,9 +22,24 @@ type History struct {
 // A KeyRange holds the keys in [First, End), which the same workloads use.
 type KeyRange struct {
 	First, End      wire.Key
-	Weight          float64 // real keys that each stands for, which is 1 unless they are a sample
-	IsSequential    bool    // the keys are written in turn, not at random
-	HasWeightedTags bool    // a key's popularity is that of its hash tag
+	Others          []Others // the real keys that each stands for besides itself; nil unless they are a sample
+	IsSequential    bool     // the keys are written in turn, not at random
+	HasWeightedTags bool     // a key's popularity is that of its hash tag
+}
+
+// Others are equally popular keys whose commands go to one key of a sample.
+type Others struct {
+	Keys  float64
+	Share float64 // of the commands on the coldest key of the sample, for each of them
+}
+
+// Weight returns the number of real keys that each key of r stands for, including itself.
+func (r *KeyRange) Weight() float64 {
+	weight := 1.0
+	for _, o := range r.Others {
+		weight += o.Keys
+	}
+	return weight
 }
 
 // The kinds of commands that decide whether a key exists. They index a [writeRates].
@@ -109,20 +124,29 @@ type WriteClass struct {
 	rates writeRates
 
 	// A key of a sample gets its own commands, and those of the others that it stands for.
-	simulated, own, other keyState
+	simulated, own keyState
+	others         []keyState // indexed like in.Others
+}
+
+// sum adds up f over the real keys that one key of c stands for.
+func (c *WriteClass) sum(f func(*keyState) float64) float64 {
+	sum := f(&c.own)
+	for i := range c.others {
+		sum += float64(c.in.Others[i].Keys * f(&c.others[i]))
+	}
+	return sum
 }
 
 // Keys returns how many real keys exist for each key of the class after the given seconds, if the given share
 // exists at first. It leaves out initial keys beyond those that the writes keep alive.
 func (c *WriteClass) Keys(initial, seconds float64) float64 {
-	chance := func(s *keyState) float64 {
+	return c.sum(func(s *keyState) float64 {
 		created := min(1, s.creates*seconds)
 		if !c.in.IsSequential {
 			created = chanceWithin(s.creates, seconds)
 		}
 		return min(s.exists, initial+float64((1-initial)*created))
-	}
-	return chance(&c.own) + float64((c.in.Weight-1)*chance(&c.other))
+	})
 }
 
 // A Turnover groups keys by the rates at which they are created and removed.
@@ -147,7 +171,7 @@ func (h *History) Turnover(ranges []*KeyRange) *Turnover {
 	for _, match := range matches {
 		t.split(ranges, h.Rates(match))
 	}
-	// The keys that a sample leaves out are taken to be as cold as its coldest.
+	// The commands for the keys that a sample leaves out are spread evenly, so its coldest key shows their rates.
 	coldest := map[*KeyRange]writeRates{}
 	for _, c := range t.Classes {
 		if coldest[c.in] == nil {
@@ -159,17 +183,20 @@ func (h *History) Turnover(ranges []*KeyRange) *Turnover {
 	}
 	for i := range t.Classes {
 		c := &t.Classes[i]
-		own, other := slices.Clone(c.rates), slices.Clone(coldest[c.in])
+		own, spread := slices.Clone(c.rates), coldest[c.in]
 		if c.in.HasWeightedTags {
-			copy(other, c.rates)
+			spread = c.rates
 		}
-		for kind := range other {
-			other[kind] /= c.in.Weight
-			own[kind] -= float64((c.in.Weight - 1) * other[kind])
+		for _, o := range c.in.Others {
+			other := slices.Clone(spread)
+			for kind := range other {
+				other[kind] *= o.Share
+				own[kind] -= float64(o.Keys * other[kind])
+			}
+			c.others = append(c.others, h.stateOf(other, ttls, c.in.IsSequential))
 		}
 		c.simulated = h.stateOf(c.rates, ttls, c.in.IsSequential)
 		c.own = h.stateOf(own, ttls, c.in.IsSequential)
-		c.other = h.stateOf(other, ttls, c.in.IsSequential)
 	}
 	return t
 }
@@ -203,8 +230,8 @@ func (t *Turnover) Alive(r *KeyRange) (simulated, all, untimed float64) {
 	for i := range t.Classes {
 		if c := &t.Classes[i]; c.in == r {
 			simulated += float64(c.keys * c.simulated.exists)
-			all += float64(c.keys * (c.own.exists + float64((r.Weight-1)*c.other.exists)))
-			untimed += float64(c.keys * (c.own.untimed + float64((r.Weight-1)*c.other.untimed)))
+			all += float64(c.keys * c.sum(func(s *keyState) float64 { return s.exists }))
+			untimed += float64(c.keys * c.sum(func(s *keyState) float64 { return s.untimed }))
 		}
 	}
 	return simulated, all, untimed

@@ -208,13 +208,13 @@ func (cl *Cluster) projectSet(set *KeySet, turnover *cache.Turnover, owners []in
 	}
 	kept := cl.Config.keptShare(set, turnover)
 	for node, t := range byNode {
-		s := setOutlook{today: max(t.live, set.Stated*set.Weight*t.all), kept: kept, limit: math.Inf(1)}
+		s := setOutlook{today: max(t.live, set.Stated*set.Weight()*t.all), kept: kept, limit: math.Inf(1)}
 		s.classes = slices.DeleteFunc(t.classes, func(c classOutlook) bool { return c.all == 0 })
 		if start.Resizes(set.First) {
 			s.grown, s.added = max(0, t.live-t.initial), t.adds*set.AddedBytes
 		}
 		if set.MaxBytes > 0 {
-			s.limit = set.MaxBytes * set.Weight * t.keys
+			s.limit = set.MaxBytes * set.Weight() * t.keys
 		}
 		o := &cl.Outlooks[node]
 		o.overhead -= t.held
