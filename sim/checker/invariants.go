@@ -26,7 +26,7 @@ func (v *Violation) Error() string {
 // after [Checker.Finish]. It notes in c.Coverage which invariants it had to skip.
 func (c *Checker) Check() error {
 	for _, check := range []func() string{c.checkOperations, c.checkBreakdown, c.checkLittlesLaw, c.checkBusyTime,
-		c.checkControl, c.checkSentinels, c.checkHistory, c.checkWrites, c.checkKeys, c.checkPlacement,
+		c.checkControl, c.CheckSentinels, c.checkHistory, c.checkWrites, c.checkKeys, c.checkPlacement,
 		c.checkReplicas, c.checkMemory} {
 		if violation := check(); violation != "" {
 			return &Violation{c.Seed, c.Sched.Now(), violation}

@@ -7,10 +7,11 @@ import (
 	"hotslot/sim"
 )
 
-// checkSentinels checks that all Sentinels agree on the primary and that all other servers
+// CheckSentinels checks that all Sentinels agree on the primary and that all other servers
 // replicate from it. It applies only if every process is awake and the last fault was long
-// ago.
-func (c *Checker) checkSentinels() string {
+// ago. It returns the violation, or "" if there is none. Unlike [Checker.Check], it may be
+// called in the middle of a run.
+func (c *Checker) CheckSentinels() string {
 	if len(c.Sentinels) == 0 {
 		return ""
 	}
