@@ -1,4 +1,4 @@
-package metric_test
+package diagnosis_test
 
 import (
 	"fmt"
@@ -59,7 +59,7 @@ example ` + "`findings{rule: hot-slot} == 0`" + `.
 	for _, r := range diagnosis.All() {
 		fmt.Fprintf(&b, "| `%s` | %s |\n", r.Name, r.Doc)
 	}
-	golden.File(t, "../../docs/reference/metrics.md", b.String())
+	golden.File(t, "../../../docs/reference/metrics.md", b.String())
 }
 
 // tolerance says by how much a metric may get worse by default, or returns "" if it is not compared.

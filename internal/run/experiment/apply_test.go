@@ -1,4 +1,4 @@
-package scenario_test
+package experiment_test
 
 import (
 	"errors"
@@ -126,7 +126,7 @@ func TestExportRepeatsWhatWasSimulated(t *testing.T) {
 	}
 	const typed = "node = { type = 'cache.m7g.large', maxmemory = '1GB' }" + varied
 	checkExport(t, "a.toml", load(t, "a.toml", typed, "node.type=cache.r7g.large"))
-	dirs := []string{"../../scenarios", "../../scenarios/guides", "../../testdata/scenarios"}
+	dirs := []string{"../../../scenarios", "../../../scenarios/guides", "../../../testdata/scenarios"}
 	for _, dir := range tier.Pick(t, dirs[:1], dirs) {
 		tier.Files(t, dir, "*.toml", func(t *testing.T, file string) {
 			text, err := os.ReadFile(file)

@@ -1,4 +1,4 @@
-package collect_test
+package experiment_test
 
 import (
 	"maps"

@@ -1,4 +1,4 @@
-package reports_test
+package page_test
 
 import (
 	"bytes"
@@ -91,9 +91,9 @@ func renderEveryFormat(t *testing.T, r *result.Result) {
 	}
 }
 
-// savedResults returns the JSON of the results in testdata.
+// savedResults returns the JSON of the results in ../testdata.
 func savedResults(t testing.TB) (all [][]byte) {
-	files, _ := filepath.Glob("testdata/*.json")
+	files, _ := filepath.Glob("../testdata/*.json")
 	for _, file := range files {
 		data, err := os.ReadFile(file)
 		if err != nil {
@@ -148,7 +148,7 @@ func reread(t *testing.T, document any) (*result.Result, error) {
 func TestHostileTextIsDefusedInEveryFormat(t *testing.T) {
 	quick := []string{"failover.json", "recorded.json"}
 	enumerated := []string{"schema", "verdict", "outcome", "problems", "severity", "kind", "where", "slot_cpu"}
-	tier.Files(t, "testdata", "*.json", func(t *testing.T, file string) {
+	tier.Files(t, "../testdata", "*.json", func(t *testing.T, file string) {
 		if !slices.Contains(quick, filepath.Base(file)) {
 			tier.Slow(t)
 		}

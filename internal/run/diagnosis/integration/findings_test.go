@@ -12,10 +12,10 @@ import (
 	"hotslot/result"
 )
 
-// variant runs a file in testdata after replacing each old string with a new one.
+// variant runs a file in ../testdata after replacing each old string with a new one.
 func variant(t *testing.T, name string, oldNew ...string) *result.Strategy {
 	t.Helper()
-	text, err := os.ReadFile("testdata/" + name + ".toml")
+	text, err := os.ReadFile("../testdata/" + name + ".toml")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -16,11 +16,11 @@ import (
 
 var expectation = regexp.MustCompile(`(?m)^# (Cause|Verdict|Says|Never): (.*)$`)
 
-// TestVerdicts runs each incident in testdata. A comment "# Cause: RULE" gives the leading cause of the first strategy,
-// and "# Verdict: STRATEGY VERDICT" says whether a strategy meets the SLO. Each "# Says: TEXT" gives text that the
-// report must contain, in any case. "# Never: TEXT" gives text that it must not contain.
+// TestVerdicts runs each incident in ../testdata. A comment "# Cause: RULE" gives the leading cause of the first
+// strategy, and "# Verdict: STRATEGY VERDICT" says whether a strategy meets the SLO. Each "# Says: TEXT" gives text
+// that the report must contain, in any case. "# Never: TEXT" gives text that it must not contain.
 func TestVerdicts(t *testing.T) {
-	tier.Files(t, "testdata", "*.toml", func(t *testing.T, file string) {
+	tier.Files(t, "../testdata", "*.toml", func(t *testing.T, file string) {
 		t.Parallel()
 		text, err := os.ReadFile(file)
 		if err != nil {
