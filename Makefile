@@ -18,7 +18,7 @@ FUZZTIME ?= 5m
 # The profile for optimized builds, or "off". It is not named default.pgo, which would slow down every first build.
 export PGO ?= cmd/simulate/release.pgo
 
-.PHONY: help build build-pgo test test-slow race fmt lint cross-check cross-build vulncheck generate scenarios site site-test validate conform swarm scoreboard realbench advice-check import-check release-check java-check client-check review-check review-accuracy determinism page-test fuzz bench pgo snapshot slurm-check e2e module-path
+.PHONY: help build build-pgo test test-slow test-full race fmt lint cross-check cross-build vulncheck generate scenarios site site-test validate conform swarm scoreboard realbench advice-check import-check release-check java-check client-check review-check review-accuracy determinism page-test fuzz bench pgo snapshot slurm-check e2e module-path
 
 help: ## List the targets
 	@sed -nE 's/^([a-z0-9-]+):.*## /\1\t/p' Makefile | expand -t 17
@@ -33,9 +33,13 @@ test: ## Run the quick tier of the Go tests, including those of the developer to
 	go test ./...
 	go test -C dev ./...
 
-test-slow: ## Run the quick and the slow tier of the Go tests in one pass
+test-slow: ## Run the quick and the slow tier of the Go tests in one pass, with a sample of each corpus
 	HOTSLOT_SLOW=1 go test -timeout 30m ./...
 	HOTSLOT_SLOW=1 go test -C dev -timeout 30m ./...
+
+test-full: ## Run all Go tests, with the whole of each corpus
+	HOTSLOT_FULL=1 go test -timeout 30m ./...
+	HOTSLOT_FULL=1 go test -C dev -timeout 30m ./...
 
 race: ## Run the tests of concurrent code under the race detector
 	CGO_ENABLED=1 go test -race -vet=off \
@@ -64,7 +68,7 @@ vulncheck: ## Check the dependencies for known vulnerabilities (needs access to 
 
 generate: ## Update the page bundle, the generated docs and the golden files
 	go generate ./reports/...
-	HOTSLOT_SLOW=1 go test -timeout 30m $$(go list -f '{{.ImportPath}} {{.TestImports}} {{.XTestImports}}' ./... | awk '/testutil\/golden/ {print $$1}') -rewrite
+	HOTSLOT_FULL=1 go test -timeout 30m $$(go list -f '{{.ImportPath}} {{.TestImports}} {{.XTestImports}}' ./... | awk '/testutil\/golden/ {print $$1}') -rewrite
 
 scenarios: build ## Check the thresholds of every shipped scenario
 	.ci/run-scenarios ./simulate
@@ -115,10 +119,10 @@ client-check: ## Connect real client libraries to a served cluster (needs Node, 
 	go test -C dev -tags e2e -count=1 -run '^TestClientLibraries$$' ./e2e
 
 review-check: ## Repeat the reviews of generated questions with plain runs, as in: make review-check SEEDS=100-299
-	HOTSLOT_SLOW=1 HOTSLOT_SEEDS=$(or $(SEEDS),0-29) go test -v -count=1 -timeout 0 -run '^TestAnswersHoldInPlainRuns$$' ./internal/search/review
+	HOTSLOT_FULL=1 HOTSLOT_SEEDS=$(or $(SEEDS),0-29) go test -v -count=1 -timeout 0 -run '^TestAnswersHoldInPlainRuns$$' ./internal/search/review
 
 review-accuracy: ## Compare reviews with a grid of plain runs, as in: make review-accuracy SEEDS=100-129
-	HOTSLOT_SLOW=1 HOTSLOT_SEEDS=$(or $(SEEDS),0-29) go test -v -count=1 -timeout 0 -run '^TestAgainstGrid$$' ./internal/search/review
+	HOTSLOT_FULL=1 HOTSLOT_SEEDS=$(or $(SEEDS),0-29) go test -v -count=1 -timeout 0 -run '^TestAgainstGrid$$' ./internal/search/review
 
 determinism: build ## Compare results on amd64, arm64 and wasm (needs QEMU, Node and unzip)
 	.ci/check-determinism ./simulate
