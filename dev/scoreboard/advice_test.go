@@ -1,7 +1,8 @@
 package main
 
 import (
-	"runtime"
+	"fmt"
+	"slices"
 	"testing"
 
 	"hotslot/internal/testutil/tier"
@@ -20,12 +21,29 @@ func TestLosesWork(t *testing.T) {
 }
 
 // At least 98% of the fixes that are said to work still do when they are rerun, and a fix is found
-// for at least 95% of the faults that have one.
+// for at least 95% of the faults that have one. Each case of the sample has a fix that holds.
 func TestAdvice(t *testing.T) {
 	tier.Slow(t)
-	board, err := Score(t.Context(), Options{Seeds: 60, Jobs: runtime.GOMAXPROCS(0)}, CheckAdvice)
-	if err != nil {
-		t.Fatal(err)
+	sample := []uint64{2, 13, 24, 35, 46, 57}
+	seeds := tier.Corpus(t, sample, seedRange(0, 60))
+	board := make(Scoreboard, len(seeds))
+	t.Run("seed", func(t *testing.T) {
+		for i, seed := range seeds {
+			t.Run(fmt.Sprint(seed), func(t *testing.T) {
+				t.Parallel()
+				e, err := grade(t.Context(), seed, KindOf(seed), CheckAdvice)
+				if err != nil {
+					t.Fatal(err)
+				}
+				if slices.Contains(sample, seed) && (e.Miss != "" || e.Skipped) {
+					t.Errorf("want a fix that holds, got %v (skipped: %t)", e, e.Skipped)
+				}
+				board[i] = e
+			})
+		}
+	})
+	if !tier.IsFull() || t.Failed() {
+		return
 	}
 	var judged, refuted, unfixed float64
 	for _, e := range board {

@@ -14,8 +14,15 @@ import (
 
 // TestDiagnosis requires the first line of the verdict to be right for 98% of the faults and 99%
 // of the healthy clusters, never to be wrong twice about one kind of fault, and never to blame a decoy.
+// It must be right for every case of the sample, which has each kind of fault once.
 func TestDiagnosis(t *testing.T) {
-	board := scoreShared(t, tier.Pick(t, 40, 3*len(cycle)), CheckDiagnosis)
+	board := scoreShared(t, tier.Pick(t, 40, sharedCorpus(t)), CheckDiagnosis)
+	for _, e := range board[:min(len(board), len(cycle))].Misses() {
+		t.Error(e)
+	}
+	if !tier.IsFull() {
+		return
+	}
 	healthy := slices.DeleteFunc(slices.Clone(board), func(e Entry) bool { return e.Kind != Healthy })
 	misses := board.Misses()
 	wasMissed := map[string]bool{}
@@ -87,14 +94,15 @@ func TestJudge(t *testing.T) {
 // The faults that a server's own statistics show survive a dump and an import. Without some of the
 // sources, the verdict may have caveats instead, but it must not be wrong without one.
 func TestRoundTrip(t *testing.T) {
-	kinds := tier.Pick(t, []string{"hash-tag"},
+	sample := []string{"hash-tag", Healthy, "big-value", "out-of-memory", "kill"}
+	kinds := tier.Corpus(t, sample,
 		[]string{Healthy, "hot-key-read", "hot-key-write", "hot-key-script", "warm-keys", "hash-tag", "warm-tags",
 			"big-value", "big-collection", "long-script", "keys-command", "overload", "uneven-slots", "burst",
 			"out-of-memory", "maxclients", "kill",
 			"bandwidth-key", "tls-storm", "empty-restart", "no-quorum", "failover-forbidden", "lost-slots", "monitor",
 			"flush", "hot-key-spike",
 			"hot-channel", "few-consumers", "rare-refresh"})
-	for _, kind := range kinds {
+	for _, kind := range tier.Pick(t, sample[:1], kinds) {
 		t.Run(kind, func(t *testing.T) {
 			t.Parallel()
 			c := generate(t, 1, kind)

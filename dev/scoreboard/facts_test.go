@@ -25,7 +25,7 @@ import (
 // and each claim of "all" or "no" from the scenario and the raw metrics. It uses no diagnostic. A
 // number or claim that the table in claims_test.go does not cover is an error too.
 func TestVerdictsAreTrue(t *testing.T) {
-	for _, e := range scoreShared(t, tier.Pick(t, 30, 3*len(cycle)), checkFacts).Misses() {
+	for _, e := range scoreShared(t, tier.Pick(t, 30, sharedCorpus(t)), checkFacts).Misses() {
 		t.Error(e)
 	}
 }

@@ -17,15 +17,25 @@ func generate(t *testing.T, seed uint64, kind string) *Case {
 	return c
 }
 
+// seedRange returns n consecutive seeds.
+func seedRange(first uint64, n int) (seeds []uint64) {
+	for i := range uint64(n) {
+		seeds = append(seeds, first+i)
+	}
+	return seeds
+}
+
 // sharedCases holds the cases of [scoreShared], by seed.
 var sharedCases = map[uint64]*Case{}
+
+// sharedCorpus returns the number of cases for [scoreShared]. The sample has one cycle of all kinds.
+func sharedCorpus(t *testing.T) int { return tier.Corpus(t, 1, 3) * len(cycle) }
 
 // scoreShared is like [Score] for n consecutive seeds. Generating a case takes longer than most checks, so the tests
 // share the cases. They must not change them, or run in parallel.
 func scoreShared(t *testing.T, n int, check Check) (board Scoreboard) {
 	t.Helper()
-	for i := range n {
-		seed := uint64(1000 + i)
+	for _, seed := range seedRange(1000, n) {
 		if sharedCases[seed] == nil {
 			sharedCases[seed] = generate(t, seed, KindOf(seed))
 		}
@@ -50,11 +60,15 @@ func TestSeedDeterminesCase(t *testing.T) {
 }
 
 // A cure changes only what was planted, so a cure that works confirms the planted cause. A few
-// leave the cluster just short of its SLO.
+// leave the cluster just short of its SLO, but none in the sample does.
 func TestCuresWork(t *testing.T) {
 	tier.Slow(t)
-	board := scoreShared(t, len(cycle), CheckCure)
-	if misses := board.Misses(); len(misses) > len(board)/20 {
+	const sample = 20
+	board := scoreShared(t, tier.Corpus(t, sample, len(cycle)), CheckCure)
+	for _, e := range board[:sample].Misses() {
+		t.Error(e)
+	}
+	if misses := board.Misses(); tier.IsFull() && len(misses) > len(board)/20 {
 		t.Errorf("too many cures fail: %v", []Entry(misses))
 	}
 }

@@ -90,7 +90,9 @@ func reverse(file string, workloads bool) string {
 // TestEditsChangeNothing applies each edit to a case of each kind, and also runs it with more seeds.
 func TestEditsChangeNothing(t *testing.T) {
 	quick := []string{"warm-keys", "empty-restart-anywhere", "slow-command", Healthy}
-	for _, kind := range tier.Pick(t, quick, Kinds()) {
+	slow := slices.Concat(quick, tier.Sample(t, Kinds(), 8))
+	slices.Sort(slow)
+	for _, kind := range tier.Pick(t, quick, slices.Compact(slow)) {
 		t.Run(kind, func(t *testing.T) {
 			t.Parallel()
 			c := generate(t, uint64(500+slices.Index(Kinds(), kind)), kind)
