@@ -9,6 +9,7 @@ import (
 
 	"hotslot/internal/run/experiment"
 	"hotslot/internal/scenario"
+	"hotslot/internal/testutil/tier"
 	"hotslot/reports"
 	"hotslot/result"
 )
@@ -36,6 +37,7 @@ func simulate(t *testing.T, name string, oldNew ...string) *result.Result {
 }
 
 func TestFiguresAgreeAndAppearOnce(t *testing.T) {
+	tier.Slow(t)
 	type counts = map[string]int // how often each regular expression matches
 	const steps = `steps = [{ at = "1s", rate = "7k/s" }]`
 	const kill, harmless = `"kill"`, `"fork"` + "\nblock_time = '1ms'"

@@ -8,6 +8,8 @@ import (
 	"regexp"
 	"strings"
 	"testing"
+
+	"hotslot/internal/testutil/tier"
 )
 
 // overloaded is a scenario whose single primary is offered more than it can serve.
@@ -29,6 +31,7 @@ mix   = { get = 1.0 }
 
 // TestOutWritesCharts checks every command that accepts --out.
 func TestOutWritesCharts(t *testing.T) {
+	tier.Slow(t)
 	t.Chdir(t.TempDir())
 	write(t, ".", "a.toml", overloaded)
 	wantStatus(t, exitPassed, "run a.toml --out saved")

@@ -14,6 +14,7 @@ import (
 	"hotslot/internal/run/experiment"
 	"hotslot/internal/run/lab"
 	"hotslot/internal/scenario"
+	"hotslot/internal/testutil/tier"
 	"hotslot/result"
 	"hotslot/sim/checker"
 	"hotslot/sim/cluster"
@@ -56,6 +57,7 @@ func TestOut(t *testing.T) {
 
 // An output directory never mixes the results of different runs.
 func TestOutHoldsAnotherRun(t *testing.T) {
+	tier.Slow(t)
 	t.Chdir(t.TempDir())
 	for _, name := range []string{"a.toml", "b.toml", "c.toml"} {
 		write(t, ".", name, tiny)
@@ -323,6 +325,7 @@ func TestSomeStrategiesTooLarge(t *testing.T) {
 // Exceeding --max-time counts as an interrupt, and exceeding --max-memory as an
 // internal error.
 func TestLimits(t *testing.T) {
+	tier.Slow(t)
 	file := write(t, t.TempDir(), "tiny.toml", tiny)
 	got := newMain().call(context.Background(), "run", file, "--seeds", "10000", "--duration", "1h",
 		"--max-time", "50ms")

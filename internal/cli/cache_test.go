@@ -7,11 +7,14 @@ import (
 	"strings"
 	"sync"
 	"testing"
+
+	"hotslot/internal/testutil/tier"
 )
 
 // The cache never changes the output, and only runs whose inputs changed are
 // repeated.
 func TestCache(t *testing.T) {
+	tier.Slow(t)
 	dir := t.TempDir()
 	cache := filepath.Join(dir, "cache")
 	file := write(t, dir, "tiny.toml", tiny+inconclusive)
@@ -59,6 +62,7 @@ func TestCache(t *testing.T) {
 
 // Concurrent invocations can share a cache directory set by an environment variable.
 func TestSharedCache(t *testing.T) {
+	tier.Slow(t)
 	dir := t.TempDir()
 	file, want := write(t, dir, "tiny.toml", tiny), ""
 	want = call("run", file, "--format", "json").out

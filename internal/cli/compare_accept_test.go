@@ -51,6 +51,7 @@ func wantApproval(t *testing.T, c *result.Changes, state result.ApprovalState, s
 }
 
 func TestAcceptLineHasASize(t *testing.T) {
+	tier.Slow(t)
 	tagged := strings.Replace(tokens, "token:", "{token}:", 1)
 	const line = `accept."wide-tag {token}:*" = "5k keys"` + "\n"
 	if got := acceptLines(compareTexts(t, result.StatusFailed, tokens, tagged, "")); got != line {
@@ -205,6 +206,7 @@ func printedLines(report string) string {
 
 // A line must survive the escaping of every format.
 func TestPrintedLinesAreAccepted(t *testing.T) {
+	tier.Slow(t)
 	recording := ""
 	for _, key := range []string{"a'b", `a\"b`, `a\\b`, "a.b=c#d", "```", "##[error]x", "<b>&amp;_*", "größe", `a\nb`,
 		`a\x1b[2J`, `\xff\xfe`, "a\u202eb", "a  b ", "::x", "day:2026-12-29", "day:2026-12-30",

@@ -258,6 +258,7 @@ func TestCompareWithBaseBeforePush(t *testing.T) {
 }
 
 func TestCompareWithBaseFetches(t *testing.T) {
+	tier.Slow(t)
 	enterBranch(t, files{"app.toml": healthy})
 	commit(t, files{"app.toml": slower})
 	origin, _ := os.Getwd()
@@ -272,6 +273,7 @@ func TestCompareWithBaseFetches(t *testing.T) {
 }
 
 func TestCompareWithBaseSaves(t *testing.T) {
+	tier.Slow(t)
 	enterBranch(t, files{"a.toml": healthy})
 	temp := t.TempDir()
 	t.Setenv("TMPDIR", temp)
@@ -396,6 +398,7 @@ func TestScenarioInSubmoduleIsAWarning(t *testing.T) {
 }
 
 func TestWarningsOfBranchCanBeAccepted(t *testing.T) {
+	tier.Slow(t)
 	const args = "*.toml --fail-on-warnings --no-failures"
 	enterBranch(t, files{"a.toml": healthy, "b.toml": unrelated, "c.toml": "x"})
 	commit(t, files{"b.toml": "", "c.toml": healthy})

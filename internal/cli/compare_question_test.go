@@ -233,6 +233,7 @@ func TestFaultThatTheBaseCannotHave(t *testing.T) {
 }
 
 func TestOneCauseNeedsOneLine(t *testing.T) {
+	tier.Slow(t)
 	const large = `duration = "100ms"
 cluster = { primaries = 3, extra_data = "18GB" }
 node = { type = "cache.r7g.xlarge" }

@@ -122,6 +122,7 @@ func TestCompareSingleRunsWithOtherSeeds(t *testing.T) {
 }
 
 func TestCompareWithoutRecovery(t *testing.T) {
+	tier.Slow(t)
 	dir, text := t.TempDir(), strings.Replace(zoned, "replicas = 1", "replicas = 0", 1)
 	before := "--fail-on-warnings --load 0.25 " + write(t, dir, "a.toml", text) + " "
 	same := wantChanges(t, result.StatusPassed, before+write(t, dir, "b.toml", "# Same."+text))
@@ -207,6 +208,7 @@ func compareBackend(t *testing.T, want result.Status, old, new string) *result.C
 }
 
 func TestCompareWarnings(t *testing.T) {
+	tier.Slow(t)
 	const loosened = result.ThresholdLoosened
 	for _, test := range []struct {
 		old, new string
@@ -278,6 +280,7 @@ func TestPullRequestComment(t *testing.T) {
 }
 
 func TestCompareConsequences(t *testing.T) {
+	tier.Slow(t)
 	const sessions = `
 duration = "300ms"
 warmup = "100ms"
@@ -416,6 +419,7 @@ func TestCompareFailures(t *testing.T) {
 
 // A killed process refuses connections, but only a timeout reveals a silent host.
 func TestCompareSilentHost(t *testing.T) {
+	tier.Slow(t)
 	const text = `
 duration = "200ms"
 cluster = { primaries = 3, replicas = 1, node_timeout = "1s" }

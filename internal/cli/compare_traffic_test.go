@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"hotslot/internal/testutil/tier"
 	"hotslot/result"
 )
 
@@ -76,6 +77,7 @@ func compareRequest(t *testing.T, want result.Status, old, new string) *result.C
 }
 
 func TestCompareHarmlessTraffic(t *testing.T) {
+	tier.Slow(t)
 	const noted, renamed = result.ChangeNoted, result.PatternRenamed
 	for _, test := range []struct {
 		name, old, new string
@@ -105,6 +107,7 @@ func TestCompareHarmlessTraffic(t *testing.T) {
 }
 
 func TestCompareHarmfulTraffic(t *testing.T) {
+	tier.Slow(t)
 	leak := effect{Kind: result.KeysLeak, Command: "SET", Pattern: "page:*"}
 	for _, test := range []struct {
 		name, old, new string
@@ -145,6 +148,7 @@ func TestCompareHarmfulTraffic(t *testing.T) {
 }
 
 func TestCompareTrafficByDegree(t *testing.T) {
+	tier.Slow(t)
 	const scan, keys, fails, warns = "0,scan,,,,\n", "0,keys,,,,\n", result.ChangeFails, result.ChangeWarns
 	compare := func(want result.Status, before, after string) *result.Changes {
 		t.Helper()

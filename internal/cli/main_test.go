@@ -21,6 +21,7 @@ import (
 	_ "hotslot" // provides the engine's source code
 	"hotslot/internal/engine/enginesource"
 	"hotslot/internal/run/experiment"
+	"hotslot/internal/testutil/tier"
 	"hotslot/reports/plots"
 )
 
@@ -192,6 +193,7 @@ func TestProcess(t *testing.T) {
 
 // The tests that call the command in their own process draw no pixels.
 func TestProcessDrawsCharts(t *testing.T) {
+	tier.Slow(t)
 	t.Parallel()
 	dir := t.TempDir()
 	if out, err := process(t, "main", "run", write(t, dir, "a.toml", tiny), "--out", dir).CombinedOutput(); err != nil {
@@ -203,6 +205,7 @@ func TestProcessDrawsCharts(t *testing.T) {
 }
 
 func TestFirstSignalEndsTheRun(t *testing.T) {
+	tier.Slow(t)
 	t.Parallel()
 	dir := t.TempDir()
 	short := write(t, dir, "short.toml", tiny)

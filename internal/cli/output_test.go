@@ -63,6 +63,7 @@ func TestOutRefusesToReplaceOtherFiles(t *testing.T) {
 }
 
 func TestOutKeepsOtherFiles(t *testing.T) {
+	tier.Slow(t)
 	inScratchDir(t)
 	write(t, ".", "load.png", "mine")
 	wantStatus(t, exitPassed, "run a.toml --out .")
@@ -134,6 +135,7 @@ func TestWrongKindOfOutputIsExplained(t *testing.T) {
 }
 
 func TestInterruptKeepsCompleteResults(t *testing.T) {
+	tier.Slow(t)
 	inScratchDir(t)
 	const line = "run a.toml b.toml --jobs 1 --quiet --out out --events events.jsonl"
 	wantStatus(t, exitFailed, line)

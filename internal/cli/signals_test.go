@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"hotslot/internal/system/outdir"
+	"hotslot/internal/testutil/tier"
 	"hotslot/result"
 )
 
@@ -88,6 +89,7 @@ func TestResultsAreSavedBeforeTheyArePrinted(t *testing.T) {
 }
 
 func TestHangupSavesWhatHasFinished(t *testing.T) {
+	tier.Slow(t)
 	hangups := make(chan os.Signal, 1)
 	signal.Notify(hangups, syscall.SIGHUP) // Otherwise the process would inherit the effect of nohup.
 	defer signal.Stop(hangups)

@@ -44,6 +44,7 @@ func missedObjective(t *testing.T, file string) result.Threshold {
 
 // Searches apply a lower bound on the hit ratio, and name the objectives that they cannot apply.
 func TestLowerBounds(t *testing.T) {
+	tier.Slow(t)
 	file := write(t, t.TempDir(), "f.toml", `
 duration = "2s"
 cluster = { primaries = 3, replicas = 1, zones = 3, node_timeout = "1s" }
@@ -70,7 +71,6 @@ slo = ["hit_rate > 95%", "throughput > 100/s"]
 		}
 	})
 	t.Run("review", func(t *testing.T) {
-		tier.Slow(t)
 		got := call("review", file, "--max-operations", "3M", "--format", "markdown").out
 		contains(t, "review", got, "Hit ratio is")
 	})

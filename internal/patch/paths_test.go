@@ -21,11 +21,13 @@ import (
 
 	"hotslot/internal/metric"
 	"hotslot/internal/scenario"
+	"hotslot/internal/testutil/tier"
 )
 
 // Every setting that the product's code names exists. That covers each constant of type patch.Path, each key that the
 // loader looks up, and each word in a string that starts like the path of a setting, as in an error message.
 func TestSettingsInCodeExist(t *testing.T) {
+	tier.Slow(t)
 	known, checked := knownPaths(t), 0
 	mention := regexp.MustCompile(
 		`(?:^|[ (\x60"])((?:cluster|node|network|client|proxy|origin|prices)(?:\.[a-z][a-z_0-9]*)+)`,

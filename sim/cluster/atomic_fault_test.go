@@ -151,6 +151,7 @@ func TestAtomicPause(t *testing.T) {
 // the bus is partitioned, writes stay paused until the pause times out. The source then
 // acts as the owner until the update arrives.
 func TestAtomicSourceMissesHandover(t *testing.T) {
+	tier.Slow(t)
 	for _, x := range []struct {
 		partition time.Duration
 		reason    wire.Reason

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"hotslot/internal/scenario/schema"
+	"hotslot/internal/testutil/tier"
 	"hotslot/sim"
 	"hotslot/sim/checker"
 	"hotslot/sim/client"
@@ -62,6 +63,7 @@ var threePairs = client.Topology{Primaries: 3, Replicas: 1}
 // loses them when it resynchronizes. A maxmemory that is never reached must not change
 // the result.
 func TestEmptyPrimary(t *testing.T) {
+	tier.Slow(t)
 	for _, x := range []struct {
 		name    string
 		command wire.Command

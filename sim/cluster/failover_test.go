@@ -4,6 +4,7 @@ import (
 	"testing"
 	"time"
 
+	"hotslot/internal/testutil/tier"
 	"hotslot/sim"
 	"hotslot/sim/fault"
 	"hotslot/sim/gossip"
@@ -15,6 +16,7 @@ import (
 // Nodes that share two cores cannot use more than two cores' worth of CPU time, and none
 // of them may starve.
 func TestProcessesShareCores(t *testing.T) {
+	tier.Slow(t)
 	c := idleConfig(1, time.Second, 3*time.Second)
 	c.Placement = fault.Placement{Machines: 1, Cores: 2}
 	cl := New(c)

@@ -66,6 +66,7 @@ func stackDistanceHits(keys []int, sizes []int) []int {
 // When a recording is replayed and each read completes before the next starts, the local
 // cache must hit exactly as often as the stack distances predict.
 func TestHitsMatchStackDistances(t *testing.T) {
+	tier.Slow(t)
 	keys, sizes := driftingKeys(60_000), []int{100, 1000, 4000}
 	var b strings.Builder
 	b.WriteString("time,command,key\n")

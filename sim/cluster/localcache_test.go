@@ -41,6 +41,7 @@ var gets = []workloads.Share{{Command: "get", Share: 1}}
 // it. For Poisson arrivals at rate r per process and latency D, renewal theory predicts
 // that a fraction 1/(1 + rD) of reads is sent.
 func TestCoalescingMatchesTheory(t *testing.T) {
+	tier.Slow(t)
 	for _, rate := range []float64{1000, 10_000, 100_000} {
 		cl := newCacheCluster(t, workloads.Spec{Count: 1, Rate: rate, Mix: gets}, 1, 5*time.Second,
 			func(c *Config) { c.Client.Cache.Coalesce = cache.CoalesceWait })
@@ -154,7 +155,7 @@ func (s *historySpy) Missed(copy uint32) sim.Time {
 // With random cache settings and faults, every operation must be accounted for, records
 // of cached values must not leak, and runs must be deterministic.
 func TestRandomCacheConfigs(t *testing.T) {
-	for seed := range tier.Pick[uint64](t, 10, 20) {
+	for seed := range tier.Pick[uint64](t, 3, 20) {
 		build := func() *Cluster { return randomCacheCluster(t, seed, func(*Config) {}) }
 		a, b := build(), build()
 		run(t, a)

@@ -35,6 +35,7 @@ func maxmemoryConfig(policy string, keys, workers int, maxmemory int64) Config {
 // match its keys. Writes fail only under noeviction and the volatile policies, which find
 // nothing to evict here.
 func TestMaxmemoryIsEnforced(t *testing.T) {
+	tier.Slow(t)
 	for _, policy := range keyspace.Policies() {
 		cl := New(maxmemoryConfig(policy, 3000, 20, 100_000))
 		run(t, cl)
@@ -61,6 +62,7 @@ func TestMaxmemoryIsEnforced(t *testing.T) {
 // each command spends evicting: 0.5ms by default. With a tenacity of 100, or before Redis
 // 6.2, the server blocks until it has freed enough memory.
 func TestEvictionTenacity(t *testing.T) {
+	tier.Slow(t)
 	for _, x := range []struct {
 		version  string
 		tenacity int

@@ -36,6 +36,7 @@ func addProxy(c *Config, pods, workers int, work time.Duration) *proxy.Config {
 // fewer cores, where t is the CPU time per request. Half of t is spent on each side of
 // the proxy, so serving from the proxy's cache doubles the throughput.
 func TestProxyCapacity(t *testing.T) {
+	tier.Slow(t)
 	for _, test := range []struct {
 		workers, cpus int
 		cached        bool
@@ -183,7 +184,7 @@ func TestProxyKeepsOrder(t *testing.T) {
 // sides of the proxy, records of cached values must not leak, and runs must be
 // deterministic.
 func TestRandomProxyConfigs(t *testing.T) {
-	for seed := range tier.Pick[uint64](t, 6, 30) {
+	for seed := range tier.Pick[uint64](t, 2, 30) {
 		build := func() *Cluster { return randomProxyCluster(t, seed) }
 		a, b := build(), build()
 		run(t, a)

@@ -157,6 +157,7 @@ func TestPublishedFailureReportsExpire(t *testing.T) {
 // outage lasts 150s: 30s to detect the failure and 120s until the next election. This
 // test adds 3s of bus latency between the surviving primaries to trigger the race.
 func TestPublishedPrematureElection(t *testing.T) {
+	tier.Slow(t)
 	const seeds = 10
 	far := fault.Event{Name: "far", Do: fault.DoDegradeLink, Nodes: selectNodes(fault.AtPrimary, 1),
 		Others: selectNodes(fault.AtPrimary, 2), Duration: 3 * time.Second, BusOnly: true}

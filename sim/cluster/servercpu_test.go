@@ -197,6 +197,7 @@ func TestServerCPU(t *testing.T) {
 // by the run time in the server's /proc/PID/schedstat. The machine was busy, so only the ratio
 // within a pair is meaningful.
 func TestMultiKeyCPU(t *testing.T) {
+	tier.Slow(t)
 	var summary errorSummary
 	for _, row := range readMeasurements(t, "multikey.csv") {
 		multi := benchmarkRow{

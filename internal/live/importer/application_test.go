@@ -18,6 +18,7 @@ import (
 // The same captured traffic gives the same model, whether it is imported or recorded as an application's test.
 // Every key is used several times, so that the importer's estimates are exact.
 func TestSameModelAsApplication(t *testing.T) {
+	tier.Slow(t)
 	for name, tt := range map[string]struct {
 		request  string // commands, separated by ";" or, within a pipeline, by "&"; # is the user
 		patterns string

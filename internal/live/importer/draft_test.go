@@ -325,6 +325,7 @@ func TestHotSpotWithoutMonitor(t *testing.T) {
 
 // The hot key's share of the load is correct even if only the busiest primary was recorded.
 func TestOneRecording(t *testing.T) {
+	tier.Slow(t)
 	d := draftOf(t, dumps.ReadFile(t, "testdata/hot-key/cluster-nodes.txt"),
 		dumps.ReadFile(t, "testdata/hot-key/monitor-7002.txt.gz"))
 	if !similar(hottest(d), "40% on key views:home (slot 9702)") || !d.HasLocalClients() {
@@ -419,6 +420,7 @@ func TestUnexplainedOutput(t *testing.T) {
 
 // A rare kind of command is not averaged with the common ones, and does not change them.
 func TestRareCommands(t *testing.T) {
+	tier.Slow(t)
 	const script = `"EVALSHA" "ab" "1" "a:#"` + "\n" + `1797982993.000000 [0 lua] "SET" "a:#" "x" "EX" "5"`
 	for _, tt := range []struct {
 		common, rare, want string

@@ -4,10 +4,13 @@ import (
 	"os"
 	"strings"
 	"testing"
+
+	"hotslot/internal/testutil/tier"
 )
 
 // Omitting a fault does not solve the problem that it causes, whereas omitting an operation is a strategy.
 func TestOmittedFaultIsAnotherQuestion(t *testing.T) {
+	tier.Slow(t)
 	file, err := os.ReadFile("testdata/fault-removed.toml")
 	if err != nil {
 		t.Fatal(err)

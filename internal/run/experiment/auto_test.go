@@ -70,6 +70,7 @@ func runShop(t *testing.T, limit string, jobs int) *result.Result {
 
 // With seeds = "auto", the number of seeds depends only on the results, not on parallelism.
 func TestAutoSeeds(t *testing.T) {
+	tier.Slow(t)
 	easy, hard := runShop(t, "10k/s", 1), runShop(t, "19k/s", 1)
 	if len(easy.Seeds) >= len(hard.Seeds) || len(hard.Auto.Undecided) > 0 ||
 		!reflect.DeepEqual(hard.Auto.LastUndecided, []string{"throughput > 19k/s for baseline"}) {

@@ -10,6 +10,7 @@ import (
 	"strings"
 	"testing"
 
+	"hotslot/internal/testutil/tier"
 	"hotslot/result"
 	"hotslot/sim/cost"
 	"hotslot/sim/wire"
@@ -83,6 +84,7 @@ func measuredWorkload(name, n string) string {
 
 // The CPU time of each command must be within 25% of that on a real server.
 func TestCommandCPU(t *testing.T) {
+	tier.Slow(t)
 	data, err := os.ReadFile("testdata/commands/costs.csv")
 	if err != nil {
 		t.Fatal(err)

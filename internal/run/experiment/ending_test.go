@@ -9,6 +9,7 @@ import (
 
 	"hotslot/internal/metric"
 	"hotslot/internal/scenario"
+	"hotslot/internal/testutil/tier"
 	"hotslot/result"
 )
 
@@ -139,6 +140,7 @@ workload.w = { kind = "burst", keys = "k:%d", count = 100, command = "get", size
 
 // Each scenario has its trouble after the first two seconds.
 func TestRunReachesWhatTheFileDescribes(t *testing.T) {
+	tier.Slow(t)
 	const head = `
 node.costs = { profile = "round-100k", speed = 0.01 }
 cluster    = { primaries = 3, replicas = 1, node_timeout = "8s" }
@@ -287,6 +289,7 @@ event.b    = { after = "a", do = "restart", node = "primary 0" }`).Strategies[0]
 
 // The migration takes several seconds.
 func TestUnfinishedMigrationIsALowerBound(t *testing.T) {
+	tier.Slow(t)
 	for _, test := range []struct {
 		duration, at, limit string
 		want                result.Verdict
@@ -307,6 +310,7 @@ event.e    = { at = %q, do = "move-slots", slots = "0-2999", node = "primary 1" 
 
 // A new node takes seconds to join, in which the migration does nothing.
 func TestWindowOfAMigrationBeginsWithItsFirstSlot(t *testing.T) {
+	tier.Slow(t)
 	s := runFor(t, "7s", `
 slo        = ["p99 during grow < 1s"]
 cluster    = { primaries = 3, replicas = 1, version = "valkey-9.0" }

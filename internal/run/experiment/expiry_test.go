@@ -6,6 +6,7 @@ import (
 	"math"
 	"testing"
 
+	"hotslot/internal/testutil/tier"
 	"hotslot/sim"
 	"hotslot/sim/wire"
 	"hotslot/workloads"
@@ -15,6 +16,7 @@ import (
 // expired at any time. Reads of those keys miss, and most of them have been deleted,
 // whether or not gossip is enabled.
 func TestKeysExpire(t *testing.T) {
+	tier.Slow(t)
 	const keys = 2000
 	for _, gossip := range []bool{true, false} {
 		s := parse(t, fmt.Sprintf(`

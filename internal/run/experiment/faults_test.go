@@ -10,6 +10,7 @@ import (
 
 	"hotslot/internal/patch"
 	"hotslot/internal/rule"
+	"hotslot/internal/testutil/tier"
 	"hotslot/result"
 	"hotslot/sim"
 	"hotslot/sim/cluster"
@@ -59,6 +60,7 @@ func (w wantedFinding) matches(d result.Diagnostic) bool {
 
 // Each kind of fault produces exactly the expected diagnostics.
 func TestFaultFindings(t *testing.T) {
+	tier.Slow(t)
 	const kill = `event.kill = { do = "kill", node = "primary 0", at = `
 	first := []string{"primary 0"}
 	for _, test := range []struct {
@@ -127,6 +129,7 @@ func TestFaultFindings(t *testing.T) {
 // A dump shows a node's view at the given time in the first seed's run, and taking it
 // does not change the results.
 func TestDumps(t *testing.T) {
+	tier.Slow(t)
 	s := parse(t, threeShards+`
 [event.kill]
 at = "5s"

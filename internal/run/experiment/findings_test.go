@@ -6,12 +6,14 @@ import (
 	"testing"
 
 	"hotslot/internal/rule"
+	"hotslot/internal/testutil/tier"
 	"hotslot/result"
 )
 
 // Each rule fires when its condition is true and names the right subject. It does not
 // fire in similar but harmless situations.
 func TestFindings(t *testing.T) {
+	tier.Slow(t)
 	const coldPools = "cold_start = true\nconnections = 2\npool.connect_timeout = \"1s\""
 	const (
 		even  = "keys = \"product:%d\"\ncount = 20000\n"

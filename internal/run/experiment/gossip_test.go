@@ -7,12 +7,14 @@ import (
 	"testing"
 
 	"hotslot/internal/scenario"
+	"hotslot/internal/testutil/tier"
 	"hotslot/sim/fault"
 )
 
 // With gossip off, every action either works or is rejected with advice to turn gossip
 // on.
 func TestEventsWithoutGossip(t *testing.T) {
+	tier.Slow(t)
 	ran := map[fault.Do]int{}
 	for _, act := range fault.Actions() {
 		for _, at := range []struct {

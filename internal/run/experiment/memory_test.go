@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"hotslot/internal/testutil/tier"
 	"hotslot/result"
 )
 
@@ -24,6 +25,7 @@ func lastStrategy(t *testing.T, settings string) *result.Strategy {
 const keyBytes = 10_340
 
 func TestMemoryIsProjected(t *testing.T) {
+	tier.Slow(t)
 	t.Parallel()
 	const a, b = `[a]; keys = "k:%d"; `, `; [b]; keys = "k:%d"; `
 	const setex, set = `rate = "50/s"; mix = { setex = 1 }; `, `rate = "50/s"; mix = { set = 1 }; `

@@ -6,12 +6,14 @@ import (
 	"strings"
 	"testing"
 
+	"hotslot/internal/testutil/tier"
 	"hotslot/result"
 	"hotslot/sim/cluster"
 )
 
 // A strategy that exceeds the simulator's limits does not affect the others' results.
 func TestOverrunOfOneStrategy(t *testing.T) {
+	tier.Slow(t)
 	e := &experiment{
 		scenario: parse(t, light),
 		overruns: overruns{byStrategy: map[int]*RunError{}},

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"hotslot/internal/scenario"
+	"hotslot/internal/testutil/tier"
 	"hotslot/result"
 )
 
@@ -81,6 +82,7 @@ rate = "27500/s"`)
 // Requests that are lost when a node dies count as queued from the time they arrived. The
 // recorded P99 must not look healthy just because other requests are served.
 func TestRecordedKill(t *testing.T) {
+	tier.Slow(t)
 	s := withPlayback(t, `
 duration = "2s"
 warmup   = "0s"

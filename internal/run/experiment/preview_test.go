@@ -6,12 +6,14 @@ import (
 	"testing"
 
 	"hotslot/internal/scenario"
+	"hotslot/internal/testutil/tier"
 	"hotslot/result"
 )
 
 // A preview with 10% of the load and 10% of the CPU speed has about the same latency,
 // error rate and outage as the full run.
 func TestSlowMotion(t *testing.T) {
+	tier.Slow(t)
 	const text = `
 duration = "6s"
 warmup   = "500ms"

@@ -93,6 +93,7 @@ value_size = "%sB"
 // are scaled to the measuring machine by its unpipelined GET. Without that scaling, the
 // ratios hold between the cases that consist mostly of system calls.
 func TestFanOutCost(t *testing.T) {
+	tier.Slow(t)
 	rows := slices.DeleteFunc(readPubSubRows(t, "costs.csv"), func(r pubsubRow) bool {
 		return r["server"] != "redis-7.0.15"
 	})
@@ -184,6 +185,7 @@ slow_subscribers = %[6]s
 
 // Fan-out multiplies the bandwidth and CPU of a publisher's load.
 func TestEveryServerHearsEveryRoom(t *testing.T) {
+	tier.Slow(t)
 	runPubSub(t, `duration = "150ms"
 client.processes = 100
 node.costs = "redis-7.0.15"

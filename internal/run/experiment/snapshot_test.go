@@ -3,12 +3,14 @@ package experiment
 import (
 	"testing"
 
+	"hotslot/internal/testutil/tier"
 	"hotslot/sim/wire"
 )
 
 // A snapshot contains the keys that exist when it is taken. Here there are up to 1,000
 // keys, each with a 10 kB value and an 11-byte name.
 func TestSnapshots(t *testing.T) {
+	tier.Slow(t)
 	for _, tt := range []struct {
 		name, more  string
 		least, most int64

@@ -24,6 +24,7 @@ client.library = "go-redis"; client.processes = 200
 `
 
 func TestPoolsAreOpenAtTheStart(t *testing.T) {
+	tier.Slow(t)
 	t.Parallel()
 	for _, test := range []struct {
 		name, settings     string
@@ -57,6 +58,7 @@ func TestPoolsAreOpenAtTheStart(t *testing.T) {
 
 // TestStartResemblesALongRun compares the first seconds of a run with the same time after a long warm-up.
 func TestStartResemblesALongRun(t *testing.T) {
+	tier.Slow(t)
 	t.Parallel()
 	const hits, stale, age = "cache.hit_rate > 1%", "stale.rate < 99%", "stale.age < 1h"
 	const origin, p99 = "origin.rate < 1M/s", "p99 < 1s"
@@ -96,9 +98,6 @@ func TestStartResemblesALongRun(t *testing.T) {
 		{`client = { processes = 2000, read_from = "nearest" }; cluster.replicas = 2`, mixed, []string{p99}},
 	} {
 		t.Run(strconv.Itoa(i), func(t *testing.T) {
-			if strings.Contains(test.settings, "seeds") {
-				tier.Slow(t)
-			}
 			slo := `slo = ["` + strings.Join(test.metrics, `", "`) + `"]; ` +
 				`node.costs.pause_rate = 0; node.costs.slow_share = 0; `
 			if !strings.Contains(test.settings, "processes") {
@@ -124,6 +123,7 @@ func TestStartResemblesALongRun(t *testing.T) {
 
 // TestStatedStartsKeepTheirMeaning counts the first reads of 1,000 keys, each of which is read only every 10 s.
 func TestStatedStartsKeepTheirMeaning(t *testing.T) {
+	tier.Slow(t)
 	t.Parallel()
 	for settings, want := range map[string]float64{
 		`client.cache = { entries = 1000 }`:                           1,
@@ -171,6 +171,7 @@ assertions.baseline = ["consumers.utilization in [45%, 55%]", "max{workload: rea
 }
 
 func TestUnsettledRun(t *testing.T) {
+	tier.Slow(t)
 	t.Parallel()
 	const reads = `count = 3000; rate = "2k/s"; mix = { get = 1 }`
 	// The values expire within a second, and few are written again. Until then, the nodes send 100 MB/s on

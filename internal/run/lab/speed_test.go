@@ -7,6 +7,7 @@ import (
 
 	"hotslot/internal/run/experiment"
 	"hotslot/internal/scenario"
+	"hotslot/internal/testutil/tier"
 )
 
 const (
@@ -29,6 +30,7 @@ func fitSpeed(t *testing.T, text string, opts scenario.Options) (*scenario.Scena
 }
 
 func TestFitSpeedGivesTheMeasuredCPU(t *testing.T) {
+	tier.Slow(t)
 	for name, tt := range map[string]struct {
 		opts      scenario.Options
 		low, high float64
@@ -54,6 +56,7 @@ func TestFitSpeedGivesTheMeasuredCPU(t *testing.T) {
 
 // Each scenario has the same traffic at its busiest time, on the same hardware.
 func TestFitSpeedIsForTheBusiestTime(t *testing.T) {
+	tier.Slow(t)
 	_, want, err := fitSpeed(t, measured+steady, scenario.Options{})
 	if err != nil {
 		t.Fatal(err)

@@ -171,6 +171,7 @@ workload.views = { kind = "counter", purpose = "counter", key = "views", rate = 
 // The settings of a fix build on those of its strategy, whether they come from the file, from [vary]
 // or from the command line, and can be pasted into the file.
 func TestSettingsCanBePasted(t *testing.T) {
+	tier.Slow(t)
 	for name, test := range map[string]struct {
 		text     string
 		set      []string

@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"hotslot/internal/run/lab"
+	"hotslot/internal/testutil/tier"
 )
 
 // slowReads has no failure detection, which spares its options the test of their recovery.
@@ -20,6 +21,7 @@ workload.w = { kind = "keys", keys = "{a}:%d", count = 30, rate = "1200/s" }
 
 // An option that needs an undeclared purpose does not overtake one that only depends on an unknown input.
 func TestOrderWithUnknownInput(t *testing.T) {
+	tier.Slow(t)
 	const unknown = `[[basis.inputs]]
 name = "key skew"
 basis = "unknown"
@@ -40,6 +42,7 @@ cases = [{ name = "one tag gets the load" }, { name = "one key gets it", set = [
 }
 
 func TestGuessedProcesses(t *testing.T) {
+	tier.Slow(t)
 	for basis, want := range map[string]bool{"": false, `basis.guessed = ["client.processes"]`: true} {
 		a, err := Find(t.Context(), lab.New(lab.Options{}), reading(slowReads+basis).load(t))
 		if err != nil {

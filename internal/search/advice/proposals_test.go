@@ -10,6 +10,7 @@ import (
 	"hotslot/internal/patch"
 	"hotslot/internal/run/lab"
 	"hotslot/internal/scenario"
+	"hotslot/internal/testutil/tier"
 	"hotslot/result"
 )
 
@@ -35,6 +36,7 @@ func runAndPropose(t *testing.T, text string) (*result.Strategy, map[string]Prop
 }
 
 func TestProposalsInPlainRuns(t *testing.T) {
+	tier.Slow(t)
 	serves := func(before, after *result.Strategy) bool {
 		return after.Errors.Rate == 0 && after.Throughput.Mean >= before.Throughput.Mean
 	}
@@ -81,6 +83,7 @@ func TestProposalsInPlainRuns(t *testing.T) {
 }
 
 func TestProposalsRestOnDeclaredFacts(t *testing.T) {
+	tier.Slow(t)
 	const (
 		absent  = "(not proposed)"
 		counter = "mix.incr = 1\n"

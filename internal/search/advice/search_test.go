@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"hotslot/internal/rule"
+	"hotslot/internal/testutil/tier"
 	"hotslot/reports"
 	"hotslot/result"
 	"hotslot/sim/fault"
@@ -95,6 +96,7 @@ func TestCombinations(t *testing.T) {
 
 // I/O threads are the cheaper fix, and lead unless they fail a further test.
 func TestRetests(t *testing.T) {
+	tier.Slow(t)
 	const (
 		stall = `event.e = { at = "1500ms", do = "stall", node = "primary 0", block_time = "1ms" }`
 		// Three times the duration would repeat this event more often than a scenario may.
@@ -151,6 +153,7 @@ func TestRefutedOptionIsMarkedAsAMiss(t *testing.T) {
 
 // No finding names a setting, so only the screen can find the one that matters.
 func TestScreen(t *testing.T) {
+	tier.Slow(t)
 	fastWithTimeout := func(errorRate float64) formula {
 		return func(r run) outcome {
 			if r.Client.Timeout > 0 {

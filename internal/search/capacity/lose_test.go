@@ -62,7 +62,8 @@ workload.jobs = { kind = "queue", keys = ["jobs"], rate = "39/s", consumers = 28
 		primary  = result.BusiestPrimary
 	)
 	long := []string{"slow failover", "slow failover that is allowed", "too little capacity",
-		"errors that the SLO allows", "no majority", "workers time out", "closed loop without a replica"}
+		"errors that the SLO allows", "no majority", "workers time out", "closed loop without a replica",
+		"requests hang forever", "flushes keep failing"}
 	for _, test := range []struct {
 		name, file, nodes string
 		load              float64

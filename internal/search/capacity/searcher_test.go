@@ -131,6 +131,7 @@ workload.jobs = { preset = "sidekiq", rate = "500/s", shards = 16, consumers = 1
 // A confirmation whose mean meets a limit, but whose confidence interval does not, gets more seeds if they fit in
 // the budget. If they do not, that is no error.
 func TestInconclusiveConfirmation(t *testing.T) {
+	tier.Slow(t)
 	const file = `
 duration = "1s"
 seeds = 1

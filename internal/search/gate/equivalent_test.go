@@ -136,6 +136,7 @@ func TestIdleWorkload(t *testing.T) {
 }
 
 func TestRenameHidesNoChange(t *testing.T) {
+	tier.Slow(t)
 	original := parse(t, busy)
 	renamed := replace(busy, "users", "accounts", "workload.mail", "workload.zz", "pause", "hiccup", "today", "now")
 	for _, test := range []struct {

@@ -240,6 +240,7 @@ func TestApprovalCoversNothingElse(t *testing.T) {
 }
 
 func TestApprovedSetting(t *testing.T) {
+	tier.Slow(t)
 	slower := func(latency, lines string) *result.Result {
 		return run(t, parse(t, lines+"network.latency = '"+latency+"'"+sessions))
 	}

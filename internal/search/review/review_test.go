@@ -374,7 +374,7 @@ strategy = { today = {}, compress.workload.carts.value_size = "8KB" }`, set: []s
 func TestSmallQuestions(t *testing.T) {
 	for _, c := range smallCases {
 		t.Run(c.name, func(t *testing.T) {
-			if c.name != "sale" {
+			if c.name != "large enough" {
 				tier.Slow(t)
 			}
 			c.run(t, small)

@@ -33,8 +33,9 @@ func sampleOf(t *testing.T, set ...string) *result.Resharding {
 
 // The estimate must be within 15% of a simulation of the whole resharding, with every key.
 func TestEstimate(t *testing.T) {
+	tier.Slow(t)
 	const atomic = `cluster.version=valkey-9 workload.app.value_size=10KB slo=["p99<1s"]`
-	for i, test := range []struct {
+	for _, test := range []struct {
 		name, set string
 		full      string  // if the full run needs other settings
 		polling   float64 // seconds by which the tool's polling can differ: 100 ms for each of three tasks
@@ -50,9 +51,6 @@ func TestEstimate(t *testing.T) {
 		{name: "more keys than the sample has", set: "workload.app.count=3000000"},
 	} {
 		t.Run(test.name, func(t *testing.T) {
-			if i > 0 {
-				tier.Slow(t)
-			}
 			if test.full == "" {
 				test.full = test.set
 			}
@@ -74,6 +72,7 @@ func TestEstimate(t *testing.T) {
 
 // Ten values of 1 MB block the source for longer than the SLO allows, but one does not.
 func TestSmallerBatches(t *testing.T) {
+	tier.Slow(t)
 	s := sampleOf(t, "workload.app.count=200000", "workload.app.value_size=1MB", "workload.app.mix={exists=1}").Sample
 	if s.BatchSize != 1 || !s.Check.SLO.IsMet() {
 		t.Errorf("got batches of %d and a P99 of %v µs", s.BatchSize, s.Check.P99)
@@ -85,6 +84,7 @@ func TestSmallerBatches(t *testing.T) {
 }
 
 func TestSampleIsAPlainRun(t *testing.T) {
+	tier.Slow(t)
 	r := request(t, parse(t, reshardable, "workload.app.count=50000", "network.latency=1ms"), "cluster.primaries=2")
 	got := plan(t, r)
 	text, err := r.Scenario.Export(got.Runs()...)
@@ -107,6 +107,7 @@ func TestSmallerTasks(t *testing.T) {
 }
 
 func TestSaturatedCluster(t *testing.T) {
+	tier.Slow(t)
 	got := plan(t, request(t, parse(t, selfHosted, "workload.app.rate=3500/s"), "cluster.primaries=6"))
 	if s := got.Steps[0].Resharding.Sample; s == nil || s.Check.Load != 0.5 || s.Check.Strategy.Overloaded {
 		t.Errorf("got %+v, want a run at half of the load", s)

@@ -105,7 +105,8 @@ func run(t *testing.T, text string, set ...string) *result.Strategy {
 func near(got, want, tolerance float64) bool { return math.Abs(got-want) <= tolerance*want }
 
 func TestOrder(t *testing.T) {
-	long := []string{"smaller pods", "managed cluster mode", "fewer replicas", "fewer and smaller nodes"}
+	long := []string{"smaller pods", "managed cluster mode", "fewer replicas", "fewer and smaller nodes",
+		"everything", "no order fits", "more and smaller nodes", "change that needs room"}
 	for _, test := range []struct {
 		name, text    string
 		today, target string
@@ -192,6 +193,7 @@ func TestStrategy(t *testing.T) {
 }
 
 func TestInstructions(t *testing.T) {
+	tier.Slow(t)
 	got := plan(t, request(t, parse(t, shop), "client.refresh_interval=6s",
 		"workload.app.read_from=az-affinity-replicas-and-primary", "cluster.primaries=5"))
 	refresh, reads, resharding := got.Steps[0], got.Steps[1], got.Steps[2]
@@ -223,6 +225,7 @@ func TestMostDataStays(t *testing.T) {
 
 // The slots 0 and 5461 are on different primaries in four equal ranges, but redis-cli would move both to the new one.
 func TestHotSlotsNeedRanges(t *testing.T) {
+	tier.Slow(t)
 	const hot = `workload.hot = { kind = "keys", keys = "{t%t}:%d", tags = 2, count = 2, slots = [0, 5461],
 		rate = "600/s", mix = { get = 1 } }`
 	if got := plan(t, request(t, parse(t, selfHosted), "cluster.primaries=4")); got.Steps[0].SlotRanges != nil {

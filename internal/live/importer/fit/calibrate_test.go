@@ -14,6 +14,7 @@ import (
 	"hotslot/internal/run/lab"
 	"hotslot/internal/scenario"
 	"hotslot/internal/testutil/dumps"
+	"hotslot/internal/testutil/tier"
 	"hotslot/result"
 )
 
@@ -133,6 +134,7 @@ func utilization(t *testing.T, text string, load float64) (all []float64) {
 // command would overstate the second by 67% and 42%. The execution time of the scripts was
 // measured too, and those of the other commands are typical values.
 func TestFourTimesTheLoad(t *testing.T) {
+	tier.Slow(t)
 	for _, tt := range []struct {
 		dumps.Activity
 		want float64
@@ -156,6 +158,7 @@ func TestFourTimesTheLoad(t *testing.T) {
 // If replicas serve the reads, their CPU time determines the costs. A request costs much
 // more on the nearly idle primary.
 func TestReadsOnReplicas(t *testing.T) {
+	tier.Slow(t)
 	primary := dumps.Activity{
 		CPU:      0.012,
 		Commands: map[string]dumps.Rate{"set": {200, 4}},

@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"hotslot/internal/testutil/dumps"
+	"hotslot/internal/testutil/tier"
 )
 
 // An outputCase is an input, and patterns for [wantMatches].
@@ -161,6 +162,7 @@ func TestSaveRules(t *testing.T) {
 }
 
 func TestMissingEvidence(t *testing.T) {
+	tier.Slow(t)
 	const stats = "uptime_in_seconds:100000\ntotal_commands_processed:1000000\n"
 	const replicated = stats +
 		"keyspace_hits:250000\nkeyspace_misses:0\ntotal_net_input_bytes:90000000\ntotal_net_repl_input_bytes:80000000\n"

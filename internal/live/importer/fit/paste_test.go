@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"hotslot/internal/testutil/dumps"
+	"hotslot/internal/testutil/tier"
 )
 
 // eachLine returns a function that rewrites every line with template, in which $1 is the line.
@@ -36,6 +37,7 @@ var manglings = map[string]func(string) string{
 }
 
 func TestMangledOutput(t *testing.T) {
+	tier.Slow(t)
 	nodes := dumps.Member("1", "", "0-8191") + dumps.Member("2", "", "8192-16383") + dumps.Member("3", "2", "")
 	for _, text := range []string{dumps.BusyCache.Samples(6379), nodes} {
 		want := output(t, text, false)
@@ -48,6 +50,7 @@ func TestMangledOutput(t *testing.T) {
 }
 
 func TestPartialSources(t *testing.T) {
+	tier.Slow(t)
 	info, one := dumps.BusyCache.Samples(6379), dumps.BusyCache.Sample(6379, 90_000)
 	replica := dumps.Activity{CPU: 0.05, Commands: map[string]dumps.Rate{"set": {1000, 3}},
 		Extra: "role:slave\nmaster_host:10.0.0.1\nmaster_port:6379\nmaster_link_status:down\n"}

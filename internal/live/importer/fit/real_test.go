@@ -81,6 +81,7 @@ func documentText(d *doc.Document) string {
 
 // Every node above 2% CPU is reproduced within 20%, and so are the commands per read of every primary.
 func TestRealDumps(t *testing.T) {
+	tier.Slow(t)
 	for name, want := range map[string][]string{
 		"valkey-scripts-slot-stats": {"HOT SLOT unknown", `LOAD 2\.6\dk`, "7411 is the busiest",
 			"7411 is busier than the other primaries"},
@@ -109,9 +110,6 @@ func TestRealDumps(t *testing.T) {
 		"pipeline-burst": {`kind = "burst" command = "set" size = 6000 `, `every = "3\.\d+s"`},
 	} {
 		t.Run(name, func(t *testing.T) {
-			if name != "leaderboard" {
-				tier.Slow(t)
-			}
 			r := importReal(t, strings.Fields(name)...)
 			for _, n := range r.draft.Fit {
 				if n.CPU >= 0.02 && math.Abs(n.SimulatedCPU/n.CPU-1) > 0.2 ||
@@ -324,6 +322,7 @@ func TestAdviceOnUnknownSkew(t *testing.T) {
 
 // Every command that answers a question starts with the caveats in [basis].
 func TestVerdictsCarryEvidence(t *testing.T) {
+	tier.Slow(t)
 	costly := dumps.Activity{
 		CPU:      0.6,
 		Commands: dumps.BusyCache.Commands,

@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"hotslot/internal/testutil/dumps"
+	"hotslot/internal/testutil/tier"
 )
 
 func TestReportQuotesFileName(t *testing.T) {
@@ -13,6 +14,7 @@ func TestReportQuotesFileName(t *testing.T) {
 }
 
 func TestTreatments(t *testing.T) {
+	tier.Slow(t)
 	with := func(cpu, reads float64, commands map[string]dumps.Rate) string {
 		commands["get"] = dumps.Rate{2000, 2}
 		return dumps.Activity{CPU: cpu, Reads: reads, Commands: commands}.Samples(6379)

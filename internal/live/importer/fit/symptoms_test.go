@@ -9,6 +9,7 @@ import (
 
 	"hotslot/internal/rule"
 	"hotslot/internal/testutil/dumps"
+	"hotslot/internal/testutil/tier"
 	"hotslot/result"
 	"hotslot/sim/slots"
 )
@@ -123,6 +124,7 @@ func withoutCommandstats(info string) string {
 
 // Plain INFO and MONITOR show the same calls, so their rates must not be added up.
 func TestRecordingNamesUnlistedCalls(t *testing.T) {
+	tier.Slow(t)
 	var monitor strings.Builder
 	for i := range 5000 {
 		command := `"get" "user:%d"`
@@ -139,6 +141,7 @@ func TestRecordingNamesUnlistedCalls(t *testing.T) {
 
 // A channel is not a hot key if clients publish to it on every node.
 func TestPublishOnAnyNode(t *testing.T) {
+	tier.Slow(t)
 	activity := dumps.Activity{CPU: 0.05, Commands: map[string]dumps.Rate{"get": {600, 2}, "publish": {400, 5}}}
 	text := dumps.Member("1", "", "0-8191") + dumps.Member("2", "", "8192-16383")
 	for i, tag := range []string{"b", "a"} {

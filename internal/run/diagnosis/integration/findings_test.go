@@ -29,6 +29,7 @@ func variant(t *testing.T, name string, oldNew ...string) *result.Strategy {
 }
 
 func TestLeadingFindingOfVariants(t *testing.T) {
+	tier.Slow(t)
 	for _, test := range []struct {
 		file   string
 		oldNew []string
@@ -83,6 +84,7 @@ func TestRecoveryIncludesTheClients(t *testing.T) {
 }
 
 func TestTimeToFullMatchesALongRun(t *testing.T) {
+	tier.Slow(t)
 	predicted := variant(t, "growing-hash").FirstToFill().MemoryFullS
 	actual := variant(t, "growing-hash", `"5s"`, `"600s"`).Cause().Period.FromS
 	if math.Abs(predicted-actual) > 0.2*actual {
@@ -117,6 +119,7 @@ func TestLazyFlushDoesNotBlockTheReplica(t *testing.T) {
 }
 
 func TestUnfinishedOutage(t *testing.T) {
+	tier.Slow(t)
 	const slo = `["recovery_time < 10s", "p99 outside outages < 5ms"]`
 	s := variant(t, "another-reason-to-miss", slo, `["errors.rate outside outages == 0", "p99 outside outages < 5ms"]`)
 	for _, stated := range s.SLO.Thresholds[:2] {
