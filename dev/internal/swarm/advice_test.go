@@ -15,9 +15,11 @@ import (
 // headlines are true.
 func TestAdvice(t *testing.T) {
 	tier.Slow(t)
+	first := tier.Corpus(t, 3, 1) // The first two seeds take longer than all the others.
+	const last = 8
 	got, err := Run(
 		t.Context(),
-		Options{Seed: 1, Seeds: 8, Duration: time.Second, Advice: true, Fixes: true},
+		Options{Seed: uint64(first), Seeds: last - first + 1, Duration: time.Second, Advice: true, Fixes: true},
 		experiment.Shard{},
 		func(f *Failure) {
 			t.Error(f)

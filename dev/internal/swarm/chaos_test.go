@@ -21,7 +21,7 @@ import (
 // for, and no command may be sent more often than the client's limits allow.
 func TestChaos(t *testing.T) {
 	tier.Slow(t)
-	const seeds = 200
+	seeds := tier.Corpus(t, 40, 200)
 	runs, retries, repeated, done := 0, uint64(0), uint64(0), uint64(0)
 	for seed := range uint64(seeds) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
@@ -46,7 +46,7 @@ func TestChaos(t *testing.T) {
 			}
 		})
 	}
-	if runs == seeds && (done < 20_000 || retries < 10_000 || repeated < 1000) {
+	if tier.IsFull() && runs == seeds && (done < 20_000 || retries < 10_000 || repeated < 1000) {
 		t.Errorf("too little coverage: %d successes, %d retries, %d possible duplicates", done, retries, repeated)
 	}
 }

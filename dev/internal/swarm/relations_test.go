@@ -110,7 +110,7 @@ func TestRewordingTurnsNoMissIntoAPass(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			misses := 0
-			for seed := range uint64(tier.Pick(t, 4, 12)) {
+			for seed := range uint64(tier.Corpus(t, 4, 12)) {
 				q := draw(rand.New(rand.NewPCG(seed, 0)))
 				q.names = []string{"app"}
 				if verdictOn(t, q) != result.Fail {

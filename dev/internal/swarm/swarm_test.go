@@ -20,7 +20,7 @@ import (
 
 // TestRun checks that the first seeds pass and that they reach interesting states.
 func TestRun(t *testing.T) {
-	seeds := tier.Pick(t, 5, 60)
+	seeds := tier.Corpus(t, 5, 60)
 	all, err := Run(t.Context(), Options{Seed: 1, Seeds: seeds, Twice: true}, experiment.Shard{}, func(*Failure) {})
 	if err != nil {
 		t.Fatal(err)
@@ -29,7 +29,7 @@ func TestRun(t *testing.T) {
 	for _, f := range all.Failures {
 		t.Errorf("%v\n%s", f, f.Scenario)
 	}
-	if tally["scenarios"] < seeds*9/10 || tally["event: election-won"] < tier.Pick(t, 0, 1) {
+	if tally["scenarios"] < tier.Corpus(t, seeds, seeds*9/10) || tier.IsFull() && tally["event: election-won"] == 0 {
 		t.Error(tally.Text())
 	}
 }
@@ -56,10 +56,10 @@ func TestFeatureAlone(t *testing.T) {
 }
 
 // Every feature takes effect in at least 1% of random scenarios, despite their other settings
-// and faults, and no invariant is skipped too often.
+// and faults, and no invariant is skipped too often. Each scenario of the sample runs to its end and passes.
 func TestFeatureCoverage(t *testing.T) {
 	tier.Slow(t)
-	const seeds = 400
+	seeds := tier.Corpus(t, 40, 400)
 	// Without a limit, a single storm of events can take as long as all the other scenarios.
 	o := Options{Seed: 1000, Seeds: seeds, MaxEvents: 5_000_000}
 	all, err := Run(t.Context(), o, experiment.Shard{}, func(*Failure) {})
@@ -71,6 +71,12 @@ func TestFeatureCoverage(t *testing.T) {
 	}
 	for _, f := range all.Failures {
 		t.Errorf("%v\n%s", f, f.Scenario)
+	}
+	if !tier.IsFull() {
+		if n := all.Tally["scenarios"]; n != seeds {
+			t.Errorf("only %d of %d scenarios ran", n, seeds)
+		}
+		return
 	}
 	for _, shortfall := range all.Tally.Shortfalls() {
 		t.Error(shortfall)

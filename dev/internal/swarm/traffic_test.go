@@ -21,7 +21,7 @@ import (
 // clients start with a wrong slot map.
 func TestTraffic(t *testing.T) {
 	tier.Slow(t)
-	const seeds = 200
+	seeds := tier.Corpus(t, 40, 200)
 	done, failed, waits := uint64(0), uint64(0), uint64(0)
 	for seed := range uint64(seeds) {
 		cl := cluster.New(faultFreeConfig(seed))
@@ -42,7 +42,7 @@ func TestTraffic(t *testing.T) {
 			t.Fatalf("with seed %d", seed)
 		}
 	}
-	if done < 30_000 || failed < 10_000 || waits < 10_000 {
+	if tier.IsFull() && (done < 30_000 || failed < 10_000 || waits < 10_000) {
 		t.Errorf("too little coverage: %d operations succeeded, %d failed and %d waited for a connection",
 			done, failed, waits)
 	}
