@@ -58,6 +58,7 @@ func TestWrittenSchedules(t *testing.T) {
 }
 
 // At least 98% of each version's settled outcomes occur in the simulator, and the README has the counts.
+// Each outcome of the sample occurs.
 func TestRandomSchedules(t *testing.T) {
 	tier.Slow(t)
 	t.Parallel()
@@ -69,12 +70,18 @@ func TestRandomSchedules(t *testing.T) {
 		t.Run(version, func(t *testing.T) {
 			t.Parallel()
 			var n tally
-			for _, r := range byVersion[version] {
+			for _, r := range tier.Sample(t, byVersion[version], 8) {
 				c := mustCompare(t, r)
 				n = n.add(c)
 				if c.differs() {
 					t.Log(c)
 				}
+			}
+			if !tier.IsFull() {
+				if n.different > 0 {
+					t.Errorf("%d settled outcomes of the sample do not occur", n.different)
+				}
+				return
 			}
 			settled := n.same + n.different
 			if 100*n.same < 98*settled {

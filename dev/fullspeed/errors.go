@@ -44,6 +44,15 @@ type prediction struct {
 	measured, predicted curve
 }
 
+// errorAt returns the factor between the predicted and the measured P99 at a load, and whether they are close:
+// within a factor of 2, or with the prediction between the measured quartiles.
+func (p prediction) errorAt(load float64) (factor float64, isClose bool) {
+	runs := p.measured[load]
+	got, want := p.predicted[load].Median().P99, runs.Median().P99
+	factor = max(got/want, want/got)
+	return factor, factor <= 2 || runs.Quantile(0.25).P99 <= got && got <= runs.Quantile(0.75).P99
+}
+
 // A comparison holds the predictions of one method.
 type comparison struct {
 	name        string
@@ -62,13 +71,12 @@ func table(all []comparison) string {
 			if math.Abs(p.predicted.breakingLoad()/p.measured.breakingLoad()-1) <= 0.15 {
 				closeLoads++
 			}
-			for load, runs := range p.measured {
+			for load := range p.measured {
 				if load > 0.7 {
 					continue
 				}
-				got, want := p.predicted[load].Median().P99, runs.Median().P99
-				factor := max(got/want, want/got)
-				if factor <= 2 || runs.Quantile(0.25).P99 <= got && got <= runs.Quantile(0.75).P99 {
+				factor, isClose := p.errorAt(load)
+				if isClose {
 					closePoints++
 				}
 				points++

@@ -27,7 +27,11 @@ func main() {
 	image := flag.String("plot", "", "draw the predictions in this SVG or PNG `file`")
 	verbose := flag.Bool("v", false, "also print each curve")
 	flag.Parse()
-	all, err := compare(*dir, methods)
+	groups, err := readRecords(*dir)
+	if err != nil {
+		log.Fatal(err)
+	}
+	all, err := compare(groups, methods)
 	if err == nil && *image != "" {
 		err = drawPredictions(all, *image)
 	}
@@ -86,11 +90,7 @@ var methods = []method{
 }
 
 // compare returns the predictions of each method, followed by those of one round of measurements for the others.
-func compare(dir string, methods []method) ([]comparison, error) {
-	groups, err := readRecords(dir)
-	if err != nil {
-		return nil, err
-	}
+func compare(groups [][]record, methods []method) ([]comparison, error) {
 	var all []comparison
 	for _, m := range methods {
 		c := comparison{name: m.name}

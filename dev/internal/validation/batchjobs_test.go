@@ -3,6 +3,7 @@ package validation
 import (
 	"fmt"
 	"math"
+	"slices"
 	"testing"
 
 	hotslot "hotslot/internal/run/experiment"
@@ -64,6 +65,7 @@ func TestReadsPerMSET(t *testing.T) {
 
 // Each row of batch_jobs.csv has the medians of five real runs of 1.5 s. Its calibrated_keys_per_s is what the
 // simulator predicted after bench had calibrated it on random GETs and SETs, before that series.
+// In the sample, every simulated value is within a factor of 2 of the real one, except for the known misses.
 func TestPublishedBatchJobs(t *testing.T) {
 	tier.Slow(t)
 	data, err := Shipped().table("batch_jobs.csv")
@@ -76,12 +78,23 @@ func TestPublishedBatchJobs(t *testing.T) {
 	}
 	const jobsPerSeries, referenceJob = 11, 4 // 8 workers with pipelines of 1,000
 	atSpeedOne := jobOf(referenceJob).run(t, 1, "500ms").Workloads[1].Work
+	rows, sample := make([]int, len(data.rows)), []int{0, 8, 14, 18, 32}
+	for i := range rows {
+		rows[i] = i
+	}
+	knownMisses := []string{
+		"row 0 from calibrated_keys_per_s: keys_per_s",
+		"row 8 from calibrated_keys_per_s: keys_per_s",
+		"row 8 from calibrated_keys_per_s: p50_us",
+		"row 0 from keys_per_s: p99_us",
+		"row 8 from keys_per_s: p99_us",
+	}
 	for label, column := range map[string]string{
 		"As calibrated by `bench`": "calibrated_keys_per_s",
 		"Fitted to one real job":   "keys_per_s",
 	} {
 		near := map[string]int{}
-		for row := range data.rows {
+		for _, row := range tier.Corpus(t, sample, rows) {
 			speed := data.number(row-row%jobsPerSeries+referenceJob, column) / atSpeedOne
 			s := jobOf(row).run(t, speed, "1500ms")
 			gets := s.Workloads[0].Latency
@@ -89,11 +102,19 @@ func TestPublishedBatchJobs(t *testing.T) {
 				"keys_per_s": s.Workloads[1].Work, "p50_us": gets.P50, "p99_us": gets.P99.Mean,
 			} {
 				factor := simulated / data.number(row, measured)
-				if factor >= 0.5 && factor <= 2 {
+				isNear := factor >= 0.5 && factor <= 2
+				if isNear {
 					near[measured]++
+				}
+				name := fmt.Sprintf("row %d from %s: %s", row, column, measured)
+				if slices.Contains(sample, row) && isNear == slices.Contains(knownMisses, name) {
+					t.Errorf("%s is %.2f times the real value, which does not agree with knownMisses", name, factor)
 				}
 				t.Logf("%s: %v: %s is %.2f times the real value", label, jobOf(row), measured, factor)
 			}
+		}
+		if !tier.IsFull() {
+			continue
 		}
 		published.Check(t, resultsPage,
 			fmt.Sprintf("| %s | %d | %d | %d |", label, near["p99_us"], near["p50_us"], near["keys_per_s"]))

@@ -13,10 +13,11 @@ import (
 	"hotslot/sim/cost"
 )
 
-// TestAgainstRealServers runs the same comparison as make validate, with fewer trials.
+// TestAgainstRealServers runs the same comparison as make validate, with fewer trials. The number of rejections
+// and the published figures depend on all cases, so only the full tier checks those.
 func TestAgainstRealServers(t *testing.T) {
 	tier.Slow(t)
-	r, err := Run(t.Context(), Options{Data: Shipped(), Trials: 240})
+	r, err := Run(t.Context(), Options{Data: sampleOfShipped(t), Trials: tier.Corpus(t, 60, 240)})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -24,6 +25,10 @@ func TestAgainstRealServers(t *testing.T) {
 		t.Errorf("the simulator disagrees with the measurements:\n%s", r.Text())
 	}
 	checkGuide(t, r)
+	if !tier.IsFull() {
+		checkEachCase(t, r)
+		return
+	}
 	checkPublishedLettuce(t, r)
 	checkPublishedRedisson(t, r)
 	checkPublishedMitigations(t, r)
