@@ -155,7 +155,7 @@ func (s *historySpy) Missed(copy uint32) sim.Time {
 // With random cache settings and faults, every operation must be accounted for, records
 // of cached values must not leak, and runs must be deterministic.
 func TestRandomCacheConfigs(t *testing.T) {
-	for seed := range tier.Pick[uint64](t, 3, 20) {
+	for seed := range tier.Pick(t, 3, tier.Corpus[uint64](t, 10, 20)) {
 		build := func() *Cluster { return randomCacheCluster(t, seed, func(*Config) {}) }
 		a, b := build(), build()
 		run(t, a)

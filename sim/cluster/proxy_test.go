@@ -184,7 +184,7 @@ func TestProxyKeepsOrder(t *testing.T) {
 // sides of the proxy, records of cached values must not leak, and runs must be
 // deterministic.
 func TestRandomProxyConfigs(t *testing.T) {
-	for seed := range tier.Pick[uint64](t, 2, 30) {
+	for seed := range tier.Pick(t, 2, tier.Corpus[uint64](t, 10, 30)) {
 		build := func() *Cluster { return randomProxyCluster(t, seed) }
 		a, b := build(), build()
 		run(t, a)

@@ -140,7 +140,7 @@ func TestSentinelsRecover(t *testing.T) {
 		{Kind: fault.AtSentinel},
 		{Kind: fault.AtSentinel, I: 1}, {Kind: fault.AtPrimaryOfSlot}, {Kind: fault.AtSentinels},
 		{Kind: fault.AtClients, I: -1}}
-	for seed := range tier.Pick[uint64](t, 3, 30) {
+	for seed := range tier.Pick(t, 3, tier.Corpus[uint64](t, 10, 30)) {
 		draws := sim.NewStream(seed, "test")
 		var events []fault.Event
 		for i := range uint64(6) {

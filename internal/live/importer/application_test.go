@@ -109,7 +109,7 @@ func TestElementsAreCountedOnce(t *testing.T) {
 // even, and the application declares the sizes that the importer can see.
 func TestSameModelForRandomTraffic(t *testing.T) {
 	const users = 600 // so that the slot of each has less than minSlotShare
-	for seed := range tier.Pick(t, 1, 10) {
+	for seed := range tier.Pick(t, 1, tier.Corpus(t, 3, 10)) {
 		request, patterns := randomRequest(rand.New(rand.NewPCG(uint64(seed), 0)), users)
 		if a, b := bothModels(t, request, patterns, users); !reflect.DeepEqual(a, b) {
 			t.Errorf("seed %d: %s\nimported %+v\nrecorded %+v", seed, request, a, b)

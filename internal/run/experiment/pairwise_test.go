@@ -313,21 +313,22 @@ func combinations() (all []combination) {
 	return all
 }
 
-// checkCombinations runs the combinations of one tier.
-func checkCombinations(t *testing.T, isQuick bool) {
-	for _, c := range combinations() {
-		if c.isQuick == isQuick {
-			t.Run(strings.Join([]string{c.name, c.server.version, c.server.threading, c.deployment}, "/"),
-				func(t *testing.T) { c.check(t, c.server, c.deployment) })
-		}
+// checkCombinations runs each combination as a subtest.
+func checkCombinations(t *testing.T, all []combination) {
+	for _, c := range all {
+		t.Run(strings.Join([]string{c.name, c.server.version, c.server.threading, c.deployment}, "/"),
+			func(t *testing.T) { c.check(t, c.server, c.deployment) })
 	}
 }
 
-func TestPairwiseSample(t *testing.T) { checkCombinations(t, true) }
+func TestPairwiseSample(t *testing.T) {
+	checkCombinations(t, slices.DeleteFunc(combinations(), func(c combination) bool { return !c.isQuick }))
+}
 
 func TestPairwise(t *testing.T) {
 	tier.Slow(t)
-	checkCombinations(t, false)
+	rest := slices.DeleteFunc(combinations(), func(c combination) bool { return c.isQuick })
+	checkCombinations(t, tier.Sample(t, rest, 5))
 }
 
 func TestCombinationsCoverAllPairs(t *testing.T) {

@@ -62,7 +62,7 @@ func (d *dice) scenario() string {
 // For any sequence of faults, every event belongs to exactly one timeline step, the
 // control plane metrics are valid, and the run is reproducible.
 func TestRandomFaults(t *testing.T) {
-	for n := range tier.Pick(t, 5, 60) {
+	for n := range tier.Pick(t, 5, tier.Corpus(t, 15, 60)) {
 		d := &dice{Stream: sim.NewStream(uint64(n), "experiment/swarm")}
 		text := d.scenario()
 		s, err := scenario.Parse("swarm", []byte(text), scenario.Options{})

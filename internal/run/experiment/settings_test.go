@@ -91,7 +91,7 @@ func checkSettingCases(t *testing.T, isQuick bool) {
 func TestUnusedSettingNotesAreTrue(t *testing.T) {
 	tier.Slow(t)
 	cases, bases := readSettingCases(t)
-	for _, base := range bases {
+	for _, base := range tier.Sample(t, bases, 6) {
 		t.Run(base.base, func(t *testing.T) {
 			t.Parallel()
 			tried := map[string]bool{}

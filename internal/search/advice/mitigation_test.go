@@ -3,6 +3,7 @@ package advice
 import (
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 	"testing"
@@ -101,14 +102,15 @@ const notAboutCommands = `even-slots balance-slots own-shard no-monitor shorter-
 // On every command and kind of workload that it accepts, a mitigation of the application's traffic is valid,
 // changes the run, and causes no errors. Unless it is a question, it also keeps the useful work.
 func TestEveryCommandAndKind(t *testing.T) {
-	isComplete, sample := tier.Pick(t, false, true), []string{"counter", "job", "expire", "keys hgetall"}
+	all, quick := workloadsOfEveryKind(), []string{"counter", "job", "expire", "keys hgetall"}
+	names := tier.Pick(t, quick, slices.Concat(quick, tier.Sample(t, slices.Sorted(maps.Keys(all)), 7)))
 	const cluster = "duration = '90ms'\nwarmup = '0s'\ncluster.replicas = 1\nclient.processes = 1\n"
 	keys, tried := workloads.NewCache(), map[string]int{}
 	rows := slices.DeleteFunc(slices.Concat(keyMitigations, commandMitigations, memoryMitigations),
 		func(m mitigation) bool { return slices.Contains(strings.Fields(notAboutCommands), m.name) })
 	total := 0
-	for name, settings := range workloadsOfEveryKind() {
-		if !isComplete && !slices.Contains(sample, name) {
+	for name, settings := range all {
+		if !slices.Contains(names, name) {
 			continue
 		}
 		l := lab.New(lab.Options{Options: experiment.Options{Keys: keys}})
@@ -153,11 +155,11 @@ func TestEveryCommandAndKind(t *testing.T) {
 		}
 	}
 	for _, m := range rows {
-		if isComplete && tried[m.name] == 0 {
+		if tier.IsFull() && tried[m.name] == 0 {
 			t.Errorf("no workload meets the preconditions of %s", m.name)
 		}
 	}
-	if want := tier.Pick(t, len(sample), 2000); total < want {
+	if want := tier.Corpus(t, len(quick), 2000); total < want {
 		t.Errorf("tried %d combinations, want at least %d: %v", total, want, tried)
 	}
 }

@@ -124,7 +124,7 @@ func TestCompareSeesEveryHarm(t *testing.T) {
 			if !ok {
 				t.Fatal("add a change that makes this metric worse to harms")
 			}
-			for variant := range tier.Pick[uint64](t, 1, 3) {
+			for variant := range tier.Corpus[uint64](t, 1, 3) {
 				good := run(t, generatedScenario(t, variant, harm.setup))
 				bad := run(t, generatedScenario(t, variant, harm.setup+" "+harm.change))
 				changes := Compare(good, bad, standard)
@@ -140,12 +140,18 @@ func TestCompareSeesEveryHarm(t *testing.T) {
 }
 
 // Results that differ only in their seeds must fail less than 1% of comparisons, whether the cluster
-// is healthy or not.
+// is healthy or not. No scenario of the sample may have more false alarms than it is known to have.
 func TestCompareFalseAlarms(t *testing.T) {
 	tier.Slow(t)
 	const resultsPerScenario = 4
 	alarms, comparisons := 0, 0
+	const stride = 5
+	known := map[string]int{"lost_writes with the harm": 1, "replica.utilization.max with the harm": 3}
+	step := tier.Corpus(t, stride, 1)
 	for i, c := range result.ComparedQuantities(make([]result.Workload, 1)) {
+		if i%step != 0 {
+			continue
+		}
 		harm := harms[c.Metric.String()]
 		for j, settings := range []string{harm.setup, harm.setup + " " + harm.change} {
 			s := generatedScenario(t, uint64(2*i+j), settings)
@@ -154,6 +160,7 @@ func TestCompareFalseAlarms(t *testing.T) {
 				s.Seed += uint64(s.Seeds)
 				results = append(results, run(t, s))
 			}
+			earlier := alarms
 			for k, before := range results {
 				for _, after := range slices.Concat(results[:k], results[k+1:]) {
 					comparisons++
@@ -163,10 +170,14 @@ func TestCompareFalseAlarms(t *testing.T) {
 					}
 				}
 			}
+			name := c.Metric.String() + []string{"", " with the harm"}[j]
+			if got := alarms - earlier; i%stride == 0 && got > known[name] {
+				t.Errorf("%s: %d false alarms, want at most %d", name, got, known[name])
+			}
 		}
 	}
 	t.Logf("%d false alarms in %d comparisons", alarms, comparisons)
-	if 100*alarms >= comparisons {
+	if tier.IsFull() && 100*alarms >= comparisons {
 		t.Error("want less than 1%")
 	}
 }

@@ -85,7 +85,7 @@ func repeat(t *testing.T, r *result.Review) {
 // of its phases. So does today's cluster at its maximum load.
 func TestAnswersHoldInPlainRuns(t *testing.T) {
 	tier.Slow(t)
-	questions := append(generated(t, "208-211"), imported(t))
+	questions := append(generated(t, tier.Corpus(t, "208-208", "208-211")), imported(t))
 	forQuestions(t, questions, func(t *testing.T, q *generatedQuestion, r *result.Review) {
 		if c := r.Today.MaxLoad; c != nil && !c.NoLoadPasses() {
 			if missed := missed(runLonger(t, q, nil, float64(c.Factor[0]))); missed != nil {
@@ -129,7 +129,7 @@ func storedBytes(t *testing.T, q *generatedQuestion, set []string) (sum float64)
 // than the plan. Another node type and balanced slots each count as 15% more, as the guide says.
 func TestAgainstGrid(t *testing.T) {
 	tier.Slow(t)
-	questions := generated(t, "6-7")
+	questions := generated(t, tier.Corpus(t, "6-6", "6-7"))
 	for _, q := range questions {
 		q.Growth, q.set = 0, nil
 	}

@@ -36,7 +36,7 @@ func importOutput(texts ...string) (string, *importer.Draft) {
 func TestNoSecretsInOutput(t *testing.T) {
 	counters := strings.ReplaceAll(dumps.InfoPair("1", 10_000), "cmdstat_get:calls=11000,",
 		"cmdstat_hgetall:calls=20,usec=400000\ncmdstat_get:calls=11000,")
-	for seed := range tier.Pick(t, 5, 100) {
+	for seed := range tier.Pick(t, 5, tier.Corpus(t, 25, 100)) {
 		s := dumps.NewSecrets(seed)
 		sources := s.SourcesWithSecrets()
 		chosen := []string{sources[seed%len(sources)]}
