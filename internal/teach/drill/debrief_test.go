@@ -53,6 +53,22 @@ func repeatUntilStopped(f func()) (stop func()) {
 	return func() { stopped <- struct{}{} }
 }
 
+// On a full node, allkeys-lfu deletes the keys that noeviction and the volatile policies protect.
+func TestPolicyChangesComeWithAWarning(t *testing.T) {
+	for _, name := range Names(Builtin()) {
+		d, err := Load(Builtin(), name, 0)
+		if err != nil {
+			t.Fatal(err)
+		}
+		for _, advice := range append(d.Hints, d.ShortestPath) {
+			before, policy, ok := strings.Cut(strings.ToLower(advice), "config set maxmemory-policy ")
+			if ok && (strings.HasPrefix(policy, "allkeys-") || !strings.Contains(before, "noeviction")) {
+				t.Errorf("%s must keep the family of the policy, and warn of noeviction first:\n%s", name, advice)
+			}
+		}
+	}
+}
+
 // The commands of every debrief work on real servers with default settings. A debrief that uses slot
 // statistics says which versions have them, and the rest of it works without them.
 func TestDebriefsOnRealServers(t *testing.T) {

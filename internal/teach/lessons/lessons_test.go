@@ -358,3 +358,14 @@ func TestErrors(t *testing.T) {
 		t.Errorf("an empty lesson got error %v", err)
 	}
 }
+
+// On a full node, allkeys-lfu deletes the keys that noeviction and the volatile policies protect.
+func TestNoAdviceToEvictAnyKey(t *testing.T) {
+	names, _ := fs.Glob(Builtin(), "*.md")
+	for _, name := range names {
+		source, _ := fs.ReadFile(Builtin(), name)
+		if strings.Contains(string(source), "maxmemory-policy allkeys-") {
+			t.Errorf("%s switches to an allkeys policy, whatever the node had", name)
+		}
+	}
+}
