@@ -56,6 +56,7 @@ type Span uint8
 const (
 	Interval   Span = iota // covers the measured interval; each window takes another run
 	Series                 // is recorded over time, so one run serves all windows
+	Counted                // comes from counters, which one run keeps for each window
 	Cumulative             // accumulates from the start of the run; a window gives its increase, and takes two runs
 	WholeRun               // covers the whole run or the time since an event, and accepts no window
 )
@@ -154,6 +155,9 @@ func (id *ID) UnmarshalText(name []byte) error {
 
 // AcceptsWindow reports whether the metric can be restricted to a time window.
 func (m *Info) AcceptsWindow() bool { return m.Span != WholeRun }
+
+// RepeatsRun reports whether a window on the metric takes a run of its own, which ends with the window.
+func (m *Info) RepeatsRun() bool { return m.Span == Interval || m.Span == Cumulative }
 
 // AcceptsOutsideOutages reports whether the metric can leave out the outages of a run.
 func (m *Info) AcceptsOutsideOutages() bool {

@@ -121,67 +121,68 @@ var (
 
 	NodeUtilization = define(Info{
 		Name: "node.utilization", Label: "CPU",
-		Topic: AboutNodeCPU, Unit: Share, Selectors: byNode, RequiredSelector: "node", IsUtilization: true,
-		Description: "a node's main-thread utilization, including time blocked on disk I/O",
+		Topic: AboutNodeCPU, Unit: Share, Span: Counted, Selectors: byNode, RequiredSelector: "node",
+		IsUtilization: true,
+		Description:   "a node's main-thread utilization, including time blocked on disk I/O",
 	})
 	NodeUtilizationMax = define(Info{
 		Name: "node.utilization.max", Label: "CPU of the busiest primary",
-		Topic: AboutNodeCPU, Unit: Share, IsUtilization: true, Common: true, Compare: inPoints,
+		Topic: AboutNodeCPU, Unit: Share, Span: Counted, IsUtilization: true, Common: true, Compare: inPoints,
 		Description: "main-thread utilization of the busiest primary",
 	})
 	NodeUtilizationMean = define(Info{
 		Name: "node.utilization.mean", Label: "mean CPU of the primaries",
-		Topic: AboutNodeCPU, Unit: Share, IsUtilization: true, Common: true,
+		Topic: AboutNodeCPU, Unit: Share, Span: Counted, IsUtilization: true, Common: true,
 		Description: "mean main-thread utilization across primaries",
 	})
 	NodeUtilizationMin = define(Info{
 		Name: "node.utilization.min", Label: "main-thread utilization of the least busy primary",
-		Topic: AboutNodeCPU, Unit: Share, IsUtilization: true,
+		Topic: AboutNodeCPU, Unit: Share, Span: Counted, IsUtilization: true,
 	})
 	IOThreadsUtilization = define(Info{
 		Name: "io_threads.utilization", Label: "CPU of the I/O threads",
-		Topic: AboutIOThreads, Unit: Share, IsUtilization: true, Compare: inPoints,
+		Topic: AboutIOThreads, Unit: Share, Span: Counted, IsUtilization: true, Compare: inPoints,
 		Description: "I/O thread utilization of the busiest node",
 	})
 	ReplicaUtilizationMax = define(Info{
 		Name: "replica.utilization.max", Label: "CPU of the busiest replica",
-		Topic: AboutReplicas, Unit: Share, IsUtilization: true, Common: true, Compare: inPoints,
+		Topic: AboutReplicas, Unit: Share, Span: Counted, IsUtilization: true, Common: true, Compare: inPoints,
 		Description: "main-thread utilization of the busiest replica",
 	})
 	ReplicaUtilizationMean = define(Info{
 		Name: "replica.utilization.mean", Label: "mean main-thread utilization across replicas",
-		Topic: AboutReplicas, Unit: Share, IsUtilization: true,
+		Topic: AboutReplicas, Unit: Share, Span: Counted, IsUtilization: true,
 	})
 	NodeCommands = define(Info{
 		Name: "node.commands", Label: "commands executed per second by a node",
-		Topic: AboutBalance, Unit: PerSecond, Selectors: byNode, RequiredSelector: "node",
+		Topic: AboutBalance, Unit: PerSecond, Span: Counted, Selectors: byNode, RequiredSelector: "node",
 	})
 	NodeShareMax = define(Info{
 		Name: "node.share.max", Label: "share of all commands executed by the busiest node",
-		Topic: AboutBalance, Unit: Share,
+		Topic: AboutBalance, Unit: Share, Span: Counted,
 	})
 	NodeMaxOverMean = define(Info{
 		Name: "node.max_over_mean", Label: "ratio of the busiest primary's command count to the mean across primaries",
-		Topic: AboutBalance, Common: true,
+		Topic: AboutBalance, Span: Counted, Common: true,
 	})
 	NodesUsed = define(Info{
 		Name: "nodes.used", Label: "primaries that executed at least one command",
-		Topic: AboutBalance, HigherIsBetter: true,
+		Topic: AboutBalance, Span: Counted, HigherIsBetter: true,
 	})
 	NICUtilizationMax = define(Info{
 		Name: "nic.utilization.max", Label: "use of the busiest link",
-		Topic: AboutBandwidth, Unit: Share, IsUtilization: true, Common: true,
+		Topic: AboutBandwidth, Unit: Share, Span: Counted, IsUtilization: true, Common: true,
 		Description: "bandwidth utilization of the busiest NIC",
 	})
 	NICBaselineLoadMax = define(Info{
 		Name: "nic.baseline_load.max", Label: "bandwidth in use",
-		Topic: AboutBandwidth, Unit: Share, IsUtilization: true, MayExceedWhole: true, Compare: inPoints,
+		Topic: AboutBandwidth, Unit: Share, Span: Counted, IsUtilization: true, MayExceedWhole: true, Compare: inPoints,
 		Description: "traffic of the busiest NIC as a share of network.node_bandwidth; above 100%, it uses up " +
 			"burst credit; with credit, bursts are averaged over their interval",
 	})
 	CoresUtilizationMax = define(Info{
 		Name: "cores.utilization.max", Label: "CPU of the busiest machine",
-		Topic: AboutCores, Unit: Share, IsUtilization: true, Compare: inPoints,
+		Topic: AboutCores, Unit: Share, Span: Counted, IsUtilization: true, Compare: inPoints,
 		Description: "utilization of the cores of the busiest machine, by all threads",
 	})
 	CoresWaitMax = define(Info{
@@ -190,23 +191,23 @@ var (
 	})
 	CPULimitUtilizationMax = define(Info{
 		Name: "cpu_limit.utilization.max", Label: "CPU limit in use",
-		Topic: AboutCPULimit, Unit: Share, IsUtilization: true, Compare: inPoints,
+		Topic: AboutCPULimit, Unit: Share, Span: Counted, IsUtilization: true, Compare: inPoints,
 		Description: "largest share of node.cpu_limit that a node used",
 	})
 	ThrottledPeriods = define(Info{
 		Name: "throttled.periods", Label: "throttled periods",
-		Topic: AboutThrottling, Unit: Share, Common: true,
+		Topic: AboutThrottling, Unit: Share, Span: Counted, Common: true,
 		Description: "share of CFS periods in which the most throttled node ran out of quota (nr_throttled / " +
 			"nr_periods)",
 	})
 	ThrottledTime = define(Info{
 		Name: "throttled.time", Label: "time throttled",
-		Topic: AboutThrottling, Unit: Share,
+		Topic: AboutThrottling, Unit: Share, Span: Counted,
 		Description: "share of time for which the CPU limit stopped the most throttled node",
 	})
 	BytesOut = define(Info{
 		Name: "bytes.out", Label: "total bytes per second sent by all nodes",
-		Topic: AboutTraffic, Unit: BytesPerSecond,
+		Topic: AboutTraffic, Unit: BytesPerSecond, Span: Counted,
 	})
 	BytesCrossZone = define(Info{
 		Name: "bytes.cross_zone", Label: "bytes per second sent between availability zones",
@@ -263,23 +264,23 @@ var (
 
 	StaleRate = define(Info{
 		Name: "stale.rate", Label: "stale reads",
-		Topic: AboutStaleness, Unit: Share, Common: true,
+		Topic: AboutStaleness, Unit: Share, Span: Counted, Common: true,
 		Description:  "share of key reads that returned a stale value",
 		NeedsAllKeys: true,
 	})
 	StaleCount = define(Info{
 		Name: "stale.count", Label: "key reads that returned a stale value",
-		Topic:        AboutStaleness,
+		Topic: AboutStaleness, Span: Counted,
 		NeedsAllKeys: true,
 	})
 	StaleAge = define(Info{
 		Name: "stale.age", Label: "mean age of the stale values that were read",
-		Topic: AboutStaleness, Unit: Micros,
+		Topic: AboutStaleness, Unit: Micros, Span: Counted,
 		NeedsAllKeys: true,
 	})
 	StaleAgeMax = define(Info{
 		Name: "stale.age.max", Label: "age of the stalest read",
-		Topic: AboutStaleness, Unit: Micros,
+		Topic: AboutStaleness, Unit: Micros, Span: Counted,
 		Description:  "age of the oldest stale value read from a local cache",
 		NeedsAllKeys: true,
 	})
@@ -306,7 +307,7 @@ var (
 
 	CommandsCount = define(Info{
 		Name: "commands.count", Label: "total commands executed by all nodes",
-		Topic: AboutOverhead,
+		Topic: AboutOverhead, Span: Counted,
 	})
 	CommandsPerOp = define(Info{
 		Name: "commands_per_op", Label: "commands per operation",
@@ -352,24 +353,24 @@ var (
 
 	TopologyRequests = define(Info{
 		Name: "topology.requests", Label: "topology requests",
-		Topic: AboutRefresh, Unit: PerSecond, Selectors: byNode,
+		Topic: AboutRefresh, Unit: PerSecond, Span: Counted, Selectors: byNode,
 		Description: "topology requests (such as CLUSTER SLOTS) per second, summed over all nodes",
 	})
 	TopologyRequestsMax = define(Info{
 		Name: "topology.requests.max", Label: "highest rate of topology requests on any node",
-		Topic: AboutRefresh, Unit: PerSecond,
+		Topic: AboutRefresh, Unit: PerSecond, Span: Counted,
 	})
 	TopologyNodes = define(Info{
 		Name: "topology.nodes", Label: "nodes that received topology requests",
-		Topic: AboutRefresh,
+		Topic: AboutRefresh, Span: Counted,
 	})
 	TopologyUtilizationMax = define(Info{
 		Name: "topology.utilization.max", Label: "highest share of any node's CPU spent on topology requests",
-		Topic: AboutRefresh, Unit: Share, IsUtilization: true,
+		Topic: AboutRefresh, Unit: Share, Span: Counted, IsUtilization: true,
 	})
 	TopologyUtilizationMean = define(Info{
 		Name: "topology.utilization.mean", Label: "mean share of node CPU spent on topology requests",
-		Topic: AboutRefresh, Unit: Share, IsUtilization: true,
+		Topic: AboutRefresh, Unit: Share, Span: Counted, IsUtilization: true,
 	})
 	ClientUtilization = define(Info{
 		Name: "client.utilization", Label: "CPU of the clients",
@@ -391,7 +392,7 @@ var (
 	})
 	ClientPoolWaits = define(Info{
 		Name: "client.pool_waits", Label: "pool exhaustion",
-		Topic: AboutClients, Unit: Share, Compare: inPoints,
+		Topic: AboutClients, Unit: Share, Span: Counted, Compare: inPoints,
 		Description: "share of commands that found no free connection",
 	})
 	ClientConnects = define(Info{
@@ -435,7 +436,7 @@ var (
 	})
 	Retries = define(Info{
 		Name: "retries", Label: "commands that clients retried",
-		Topic: AboutClients,
+		Topic: AboutClients, Span: Counted,
 	})
 	CounterRepeated = define(Info{
 		Name: "counter.repeated", Label: "repeated increments",
@@ -444,7 +445,7 @@ var (
 	})
 	WaitTimeouts = define(Info{
 		Name: "wait_timeouts", Label: "writes whose WAIT timed out before enough replicas acknowledged them",
-		Topic: AboutClients,
+		Topic: AboutClients, Span: Counted,
 	})
 	SamplerShare = define(Info{
 		Name: "sampler.share", Label: "the hottest key's share of traffic",
@@ -614,25 +615,25 @@ var (
 
 	BusBytes = define(Info{
 		Name: "bus.bytes", Label: "cluster bus bytes per second sent by a node",
-		Topic: AboutBus, Unit: BytesPerSecond, Selectors: byNode,
+		Topic: AboutBus, Unit: BytesPerSecond, Span: Counted, Selectors: byNode,
 		Description: "cluster bus bytes per second sent by a node; the mean across nodes if none is selected",
 	})
 	BusMessages = define(Info{
 		Name: "bus.messages", Label: "cluster bus messages per second sent by a node",
-		Topic: AboutBus, Unit: PerSecond, Selectors: byNode,
+		Topic: AboutBus, Unit: PerSecond, Span: Counted, Selectors: byNode,
 		Description: "cluster bus messages per second sent by a node; the mean across nodes if none is selected",
 	})
 	BusMessageBytes = define(Info{
 		Name: "bus.message_bytes", Label: "mean size of a cluster bus message",
-		Topic: AboutBus, Unit: Bytes,
+		Topic: AboutBus, Unit: Bytes, Span: Counted,
 	})
 	BusQueueMax = define(Info{
 		Name: "bus.queue.max", Label: "peak send buffer size of any cluster bus link",
-		Topic: AboutBus, Unit: Bytes, Selectors: byNode,
+		Topic: AboutBus, Unit: Bytes, Span: Counted, Selectors: byNode,
 	})
 	BusConnects = define(Info{
 		Name: "bus.connects", Label: "cluster bus connection attempts per second",
-		Topic: AboutBus, Unit: PerSecond, Selectors: byNode,
+		Topic: AboutBus, Unit: PerSecond, Span: Counted, Selectors: byNode,
 		Description: "cluster bus connection attempts per second, summed over all nodes",
 	})
 	BusUtilizationMax = define(Info{
@@ -747,13 +748,13 @@ var (
 
 	Misses = define(Info{
 		Name: "misses", Label: "reads of keys that do not exist",
-		Topic:        AboutCaching,
+		Topic: AboutCaching, Span: Counted,
 		Description:  "reads of keys that do not exist (keyspace_misses)",
 		NeedsAllKeys: true,
 	})
 	HitRate = define(Info{
 		Name: "hit_rate", Label: "hit ratio",
-		Topic: AboutCaching, Unit: Share, HigherIsBetter: true, Compare: inPoints,
+		Topic: AboutCaching, Unit: Share, Span: Counted, HigherIsBetter: true, Compare: inPoints,
 		Description:  "hit ratio of the nodes: the share of key reads that find the key",
 		NeedsAllKeys: true,
 	})
@@ -765,7 +766,7 @@ var (
 	})
 	CacheHits = define(Info{
 		Name: "cache.hits", Label: "reads served by the local caches",
-		Topic: AboutCaching, Selectors: byWorkload, HigherIsBetter: true,
+		Topic: AboutCaching, Span: Counted, Selectors: byWorkload, HigherIsBetter: true,
 		NeedsAllKeys: true,
 	})
 	CacheKeys = define(Info{
@@ -782,12 +783,12 @@ var (
 	})
 	RefusedRate = define(Info{
 		Name: "refused.rate", Label: "refused operations",
-		Topic: AboutCaching, Unit: Share, Selectors: byWorkload,
+		Topic: AboutCaching, Unit: Share, Span: Counted, Selectors: byWorkload,
 		Description: "share of operations that clients refuse because of reject_locally",
 	})
 	CoalescedCount = define(Info{
 		Name: "coalesced.count", Label: "reads that shared the result of an identical read in flight",
-		Topic: AboutCaching, Selectors: byWorkload,
+		Topic: AboutCaching, Span: Counted, Selectors: byWorkload,
 		Description:  "reads that shared the result of an identical read in flight (request coalescing)",
 		NeedsAllKeys: true,
 	})
@@ -911,13 +912,13 @@ var (
 
 	MemoryMax = define(Info{
 		Name: "memory.max", Label: "memory of the fullest primary",
-		Topic: AboutMemory, Unit: Bytes, Common: true,
+		Topic: AboutMemory, Unit: Bytes, Span: Counted, Common: true,
 		Description: "memory used for keys on the fullest primary within 24 hours, as projected, or as measured at " +
 			"the end of a window; requires maxmemory",
 	})
 	MemoryUtilizationMax = define(Info{
 		Name: "memory.utilization.max", Label: "memory in use",
-		Topic: AboutMemory, Unit: Share, MayExceedWhole: true, Compare: inPoints,
+		Topic: AboutMemory, Unit: Share, Span: Counted, MayExceedWhole: true, Compare: inPoints,
 		Description: "memory.max as a share of maxmemory",
 	})
 	MemoryTimeToFull = define(Info{
@@ -933,7 +934,7 @@ var (
 	})
 	EvictedKeys = define(Info{
 		Name: "evicted_keys", Label: "evicted keys",
-		Topic: AboutKeys, Common: true, Compare: Comparison{Scale: coarse, Resolution: 100},
+		Topic: AboutKeys, Span: Counted, Common: true, Compare: Comparison{Scale: coarse, Resolution: 100},
 	})
 	LFUCounterMax = define(Info{
 		Name: "lfu.counter.max", Label: "highest LFU access counter at the end of the run",
@@ -947,7 +948,7 @@ var (
 	})
 	ListEvicted = define(Info{
 		Name: "list.evicted", Label: "evicted elements",
-		Topic:       AboutKeys,
+		Topic: AboutKeys, Span: Counted,
 		Description: "list elements lost to eviction; not included in lost_writes",
 	})
 	MemoryCOWMax = define(Info{
@@ -973,7 +974,7 @@ var (
 	})
 	OutputBuffersDisconnected = define(Info{
 		Name: "output_buffers.disconnected", Label: "clients disconnected by client-output-buffer-limit",
-		Topic: AboutBuffers,
+		Topic: AboutBuffers, Span: Counted,
 	})
 )
 

@@ -46,8 +46,8 @@ func (l *Layer) startGather(now sim.Time, req *Request) Gather {
 	l.keys = l.env.Backend.AppendKeys(l.keys[:0], *req)
 	*g = gather{req: *req, outcome: clientstats.Outcome{Start: now, At: now}, pending: len(l.keys),
 		wanted: g.wanted[:0], found: g.found[:0]}
-	if req.Recorder.Measuring(now) {
-		req.Recorder.Measured.FurtherKeys += uint64(len(l.keys) - 1)
+	for c := range req.Recorder.Tallies.At(now) {
+		c.FurtherKeys += uint64(len(l.keys) - 1)
 	}
 	for _, key := range l.keys {
 		if read := g.read(id, key); !l.readLocally(now, &read) {

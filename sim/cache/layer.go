@@ -148,8 +148,8 @@ func isCacheable(op *wire.Op) bool { return op.Pages <= 1 && op.Command.IsCachea
 // [Layer.Receive], and set the Gather in the request that it passes to Complete.
 func (l *Layer) Intercept(now sim.Time, req Request, buffer *Buffer) (id Gather, takesOver bool) {
 	if buffer.Limit > 0 && req.Keys == 1 && l.limiter.refuses(now, &req, buffer.Limit) {
-		if req.Recorder.Measuring(now) {
-			req.Recorder.Measured.Refused++
+		for c := range req.Recorder.Tallies.At(now) {
+			c.Refused++
 		}
 		done := l.env.Backend.UseCPU(now, req.Process, l.localOf(&req).cfg.Cost)
 		l.finishLocally(&req, now, done, wire.OK, Value{Refused: true})
@@ -210,8 +210,8 @@ func (l *Layer) dropWrittenKeys(req *Request) {
 // hit answers a read from the local cache.
 func (l *Layer) hit(now sim.Time, req *Request, copy uint32) {
 	done := l.env.Backend.UseCPU(now, req.Process, l.localOf(req).cfg.Cost)
-	if req.Recorder.Measuring(now) {
-		req.Recorder.Measured.Hits++
+	for c := range req.Recorder.Tallies.At(now) {
+		c.Hits++
 	}
 	l.recordStaleness(req.Recorder, now, copy)
 	l.finishLocally(req, now, done, wire.OK, Value{Copy: copy})
@@ -219,11 +219,15 @@ func (l *Layer) hit(now sim.Time, req *Request, copy uint32) {
 
 // recordStaleness counts a read as stale if copy was overwritten before the read started.
 func (l *Layer) recordStaleness(r *clientstats.Recorder, start sim.Time, copy uint32) {
-	if overwritten := l.env.Copies.Missed(copy); overwritten <= start && r.Measuring(start) {
-		age := start.Sub(overwritten)
-		r.Measured.Stale++
-		r.Measured.StaleSeconds += age.Seconds()
-		r.Measured.StaleMax = max(r.Measured.StaleMax, age)
+	overwritten := l.env.Copies.Missed(copy)
+	if overwritten > start {
+		return
+	}
+	age := start.Sub(overwritten)
+	for c := range r.Tallies.At(start) {
+		c.Stale++
+		c.StaleSeconds += age.Seconds()
+		c.StaleMax = max(c.StaleMax, age)
 	}
 }
 
@@ -304,8 +308,8 @@ func (l *Layer) finishRead(req *Request, end *clientstats.Outcome, v Value, sent
 func (l *Layer) finishWaiters(now sim.Time, flights *singleFlight, key wire.Key, status wire.Status, v Value) {
 	for _, w := range flights.finish(key) {
 		r := w.req.Recorder
-		if r.Measuring(now) {
-			r.Measured.Coalesced++
+		for c := range r.Tallies.At(now) {
+			c.Coalesced++
 		}
 		if v.Copy != 0 {
 			l.recordStaleness(r, w.start, v.Copy)

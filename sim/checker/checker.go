@@ -69,7 +69,7 @@ type Settings struct {
 // New returns a checker for s. The keys argument is the number of keys in the data set.
 func New(s *deployment.System, settings Settings, keys int) *Checker {
 	c := &Checker{System: s, Settings: settings, Coverage: Coverage{}, outages: newOutageMeter(s.Shape.Nodes()),
-		History: NewWriteHistory(s.Shape.PrimaryOf(), keys, s.Span.From, s.Span.To)}
+		History: NewWriteHistory(s.Shape.PrimaryOf(), keys, s.Span.From, s.Span.To, s.Span.Windows...)}
 	c.History.NoFaults, c.History.CountOnly = settings.NoFaults, settings.PrimaryReadsOnly
 	c.Buffered = newBufferedWrites(c.History, s.Span.To)
 	c.History.SetBacklog(settings.Backlog)

@@ -76,8 +76,10 @@ func (c *Client) completeCommand(at sim.Time, k call, m *wire.Message) {
 	recorder := k.gen().recorder
 	if m.Status != wire.OK {
 		recorder.RecordError(at, m.Status)
-	} else if m.Flags&wire.FlagUnreplicated != 0 && recorder.Measuring(at) {
-		recorder.Measured.WaitTimeouts++
+	} else if m.Flags&wire.FlagUnreplicated != 0 {
+		for n := range recorder.Tallies.At(at) {
+			n.WaitTimeouts++
+		}
 	}
 	if k.op.gather != 0 && m.Status == wire.OK {
 		c.LocalCache.Receive(k.op.gather, m)

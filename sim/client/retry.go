@@ -202,10 +202,10 @@ func (c *Client) retryInFlight(now sim.Time, k call) bool {
 func (c *Client) scheduleRetry(now sim.Time, k call, index uint16, err wire.Status, ref sim.Ref, m *wire.Message) {
 	p := k.suspend(index, ref, m)
 	p.retries++
-	if r := k.gen().recorder; r.Measuring(now) {
-		r.Measured.Retries++
+	for n := range k.gen().recorder.Tallies.At(now) {
+		n.Retries++
 		if k.op.Command.Writes() && (err == wire.ConnectionError || err == wire.Timeout) {
-			r.Measured.RetriedWrites++
+			n.RetriedWrites++
 		}
 	}
 	c.sched.Post(c.retries.retryTime(now, k.op.process, err, p.retries, m.DrawIndex()), c.id, ref)

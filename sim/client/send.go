@@ -199,19 +199,26 @@ func (c *Client) borrow(now sim.Time, node sim.ActorID, head sim.Ref, m *wire.Me
 	}
 	gen := c.generators[m.ID.Workload()]
 	queued := c.pools.borrow(now, node, head, m, c.usesPool(gen))
-	if gen != nil && gen.recorder.Measuring(now) {
-		gen.recorder.Measured.Borrows++
+	if gen == nil {
+		return
+	}
+	for n := range gen.recorder.Tallies.At(now) {
+		n.Borrows++
 		if queued {
-			gen.recorder.Measured.PoolWaits++
+			n.PoolWaits++
 		}
 	}
 }
 
 // recordBlocked records that a refresh has blocked the chain that starts with m since the given time.
 func (c *Client) recordBlocked(now, since sim.Time, m *wire.Message) {
-	if gen := c.generators[m.ID.Workload()]; gen != nil && gen.recorder.Measuring(now) {
-		gen.recorder.Measured.RefreshWaits++
-		gen.recorder.Measured.RefreshWaitTime += now.Sub(since)
+	gen := c.generators[m.ID.Workload()]
+	if gen == nil {
+		return
+	}
+	for n := range gen.recorder.Tallies.At(now) {
+		n.RefreshWaits++
+		n.RefreshWaitTime += now.Sub(since)
 	}
 }
 

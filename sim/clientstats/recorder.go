@@ -22,6 +22,9 @@ type Recorder struct {
 	Latency  *Histogram // successful operations
 	Measured Measured
 
+	// Tallies holds Measured.Counters, and the same for each of Span.Windows.
+	Tallies sim.Tallies[Counters]
+
 	// Time series for the whole span, indexed by interval.
 	Starts       []uint64       // operations started
 	Series       []Window       // successful operations, by start time
@@ -68,13 +71,19 @@ type Redirections struct{ Moved, Ask, TryAgain uint32 }
 
 // Measured holds the counters for the measurement window. An outcome counts if its operation started in the window.
 type Measured struct {
-	Started    uint64                   // operations started
 	Completed  uint64                   // operations that succeeded in the window, whenever they started
 	Failed     [wire.NumStatuses]uint64 // operations that failed, by status
 	Replies    [wire.NumStatuses]uint64 // error and redirect replies to individual commands
 	Ops        [wire.NumOpKinds]uint64  // operations that succeeded
 	Commands   [wire.NumOpKinds]uint64  // commands sent for successful operations
 	RoundTrips uint64                   // sequential round trips made by successful operations
+
+	Counters
+}
+
+// Counters holds what the clients have done for a workload in one window, whatever became of the operations.
+type Counters struct {
+	Started uint64 // operations started
 
 	Borrows   uint64 // commands or pipelines that needed a pooled connection
 	PoolWaits uint64 // borrows that found no free connection
@@ -111,6 +120,7 @@ func NewRecorder(s Span) *Recorder {
 // 5 KB less per interval than a full one.
 func NewBeginRecorder(s Span) *Recorder {
 	r := &Recorder{Span: s}
+	r.Tallies = sim.NewTallies(&r.Measured.Counters, s.Window(), s.Windows)
 	r.Starts, r.starts = make([]uint64, r.Intervals()), sim.NewBuckets(r.bounds)
 	return r
 }
@@ -127,7 +137,9 @@ func (r *Recorder) Begin(at sim.Time) {
 	r.Starts[r.starts.Index(at)]++
 	if at >= r.From {
 		r.TimeInFlight += r.To.Sub(at)
-		r.Measured.Started++
+	}
+	for c := range r.Tallies.At(at) {
+		c.Started++
 	}
 }
 
@@ -220,14 +232,17 @@ func (r *Recorder) RecordError(at sim.Time, v wire.Status) {
 // proxy's cache.
 func (r *Recorder) MergeProxy(proxy *Recorder) {
 	r.Redirections = proxy.Redirections
-	m, o := &r.Measured, &proxy.Measured
-	m.Replies, m.WaitTimeouts = o.Replies, o.WaitTimeouts
-	m.Hits += o.Hits
-	m.Coalesced += o.Coalesced
-	m.Refused += o.Refused
-	m.Stale += o.Stale
-	m.StaleSeconds += o.StaleSeconds
-	m.StaleMax = max(m.StaleMax, o.StaleMax)
+	r.Measured.Replies = proxy.Measured.Replies
+	for i := range r.Tallies {
+		c, o := r.Tallies[i].Counters, proxy.Tallies[i].Counters
+		c.WaitTimeouts = o.WaitTimeouts
+		c.Hits += o.Hits
+		c.Coalesced += o.Coalesced
+		c.Refused += o.Refused
+		c.Stale += o.Stale
+		c.StaleSeconds += o.StaleSeconds
+		c.StaleMax = max(c.StaleMax, o.StaleMax)
+	}
 }
 
 // InFlight returns the number of operations that have begun and not ended.
@@ -241,7 +256,7 @@ func (r *Recorder) InFlight() uint64 {
 
 // Add merges o into m.
 func (m *Measured) Add(o *Measured) {
-	m.Started += o.Started
+	m.Counters.Add(&o.Counters)
 	m.Completed += o.Completed
 	for v := range m.Failed {
 		m.Failed[v] += o.Failed[v]
@@ -252,18 +267,23 @@ func (m *Measured) Add(o *Measured) {
 		m.Commands[k] += o.Commands[k]
 	}
 	m.RoundTrips += o.RoundTrips
-	m.Borrows += o.Borrows
-	m.PoolWaits += o.PoolWaits
-	m.RefreshWaits += o.RefreshWaits
-	m.RefreshWaitTime += o.RefreshWaitTime
-	m.Retries += o.Retries
-	m.RetriedWrites += o.RetriedWrites
-	m.WaitTimeouts += o.WaitTimeouts
-	m.FurtherKeys += o.FurtherKeys
-	m.Hits += o.Hits
-	m.Coalesced += o.Coalesced
-	m.Refused += o.Refused
-	m.Stale += o.Stale
-	m.StaleSeconds += o.StaleSeconds
-	m.StaleMax = max(m.StaleMax, o.StaleMax)
+}
+
+// Add merges o into c.
+func (c *Counters) Add(o *Counters) {
+	c.Started += o.Started
+	c.Borrows += o.Borrows
+	c.PoolWaits += o.PoolWaits
+	c.RefreshWaits += o.RefreshWaits
+	c.RefreshWaitTime += o.RefreshWaitTime
+	c.Retries += o.Retries
+	c.RetriedWrites += o.RetriedWrites
+	c.WaitTimeouts += o.WaitTimeouts
+	c.FurtherKeys += o.FurtherKeys
+	c.Hits += o.Hits
+	c.Coalesced += o.Coalesced
+	c.Refused += o.Refused
+	c.Stale += o.Stale
+	c.StaleSeconds += o.StaleSeconds
+	c.StaleMax = max(c.StaleMax, o.StaleMax)
 }

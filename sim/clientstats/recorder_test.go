@@ -193,26 +193,25 @@ func checkEqual[T comparable](t *rapid.T, what string, got, want T) {
 
 func TestMeasuredAdd(t *testing.T) {
 	a := Measured{
-		Started: 1, Failed: [wire.NumStatuses]uint64{wire.Timeout: 2}, Replies: [wire.NumStatuses]uint64{wire.Moved: 3},
-		Ops: [wire.NumOpKinds]uint64{4, 5}, Commands: [wire.NumOpKinds]uint64{6, 7}, RoundTrips: 8, PoolWaits: 9,
+		Failed: [wire.NumStatuses]uint64{wire.Timeout: 2}, Replies: [wire.NumStatuses]uint64{wire.Moved: 3},
+		Ops: [wire.NumOpKinds]uint64{4, 5}, Commands: [wire.NumOpKinds]uint64{6, 7}, RoundTrips: 8,
+		Counters: Counters{Started: 1, PoolWaits: 9},
 	}
 	b := Measured{
-		Started:    10,
 		Failed:     [wire.NumStatuses]uint64{wire.Timeout: 20},
 		Replies:    [wire.NumStatuses]uint64{wire.Moved: 30},
 		Ops:        [wire.NumOpKinds]uint64{40, 50},
 		Commands:   [wire.NumOpKinds]uint64{60, 70},
 		RoundTrips: 80,
-		PoolWaits:  90,
+		Counters:   Counters{Started: 10, PoolWaits: 90},
 	}
 	want := Measured{
-		Started:    11,
 		Failed:     [wire.NumStatuses]uint64{wire.Timeout: 22},
 		Replies:    [wire.NumStatuses]uint64{wire.Moved: 33},
 		Ops:        [wire.NumOpKinds]uint64{44, 55},
 		Commands:   [wire.NumOpKinds]uint64{66, 77},
 		RoundTrips: 88,
-		PoolWaits:  99,
+		Counters:   Counters{Started: 11, PoolWaits: 99},
 	}
 	if a.Add(&b); a != want {
 		t.Errorf("sum = %+v, want %+v", a, want)

@@ -13,6 +13,7 @@ import (
 type Span struct {
 	From, To sim.Time      // measurement window; no operation of a workload starts after it
 	Bucket   time.Duration // bucket width
+	Windows  []sim.Window  // further windows for which recorders keep [Counters]; none ends after To
 	bounds   []sim.Time    // start of each interval, followed by the end of the last one
 }
 
@@ -40,6 +41,9 @@ func newSpan(from, to sim.Time, limit time.Duration) Span {
 	}
 	return Span{From: from, To: to, Bucket: width, bounds: sim.EvenBounds(width, to)}
 }
+
+// Window returns the measurement window.
+func (s *Span) Window() sim.Window { return sim.Window{From: s.From, To: s.To} }
 
 // Buckets returns the number of buckets.
 func (s *Span) Buckets() int { return int((time.Duration(s.To)-1)/s.Bucket) + 1 }

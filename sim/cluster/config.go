@@ -41,6 +41,9 @@ type Config struct {
 	Warmup    time.Duration    // simulated time before measurement starts
 	Duration  time.Duration    // length of the measured period, after the warm-up
 	Cuts      []sim.Time       // times that split the measurements into separate windows
+	// Windows lists the periods for which counters are kept apart from those of the measured period. They may overlap,
+	// and must end with that period at the latest. They do not affect the simulation.
+	Windows []sim.Window
 	// StopAt, if positive, ends the run early. Up to that time, the run is identical to a
 	// full-length one.
 	StopAt sim.Time
@@ -129,6 +132,7 @@ func (c *Config) span() clientstats.Span {
 	if c.StopAt > 0 {
 		span = span.StopAt(c.StopAt)
 	}
+	span.Windows = c.Windows
 	return span.SplitAt(c.Cuts)
 }
 

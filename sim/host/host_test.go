@@ -91,9 +91,10 @@ func TestBackgroundThreadsShareCores(t *testing.T) {
 		parent.Submit(0, Child, time.Second)
 		end, _ := p.Run(0, 10*ms)
 		ran := time.Second - parent.Backlog(at(100*ms), Child)
-		if end != at(test.wantEnd) || !near(ran, test.wantRan) || !near(m.CPUTime(), 10*ms+test.wantRan) {
+		total := m.CPUTime(sim.Window{To: at(time.Hour)})
+		if end != at(test.wantEnd) || !near(ran, test.wantRan) || !near(total, 10*ms+test.wantRan) {
 			t.Errorf("%+v: the thread finishes at %v, the child ran for %v, and the total is %v",
-				test, end.Sub(0), ran, m.CPUTime())
+				test, end.Sub(0), ran, total)
 		}
 	}
 }

@@ -29,10 +29,10 @@ func NewMachine(cores int) *Machine { return &Machine{freeAt: make([]sim.Time, c
 // Cores returns the number of cores, or 0 if it is unlimited.
 func (m *Machine) Cores() int { return len(m.freeAt) }
 
-// CPUTime returns the CPU time that all processes used during the measurement window.
-func (m *Machine) CPUTime() (sum time.Duration) {
+// CPUTime returns the CPU time that all processes used during one of their windows.
+func (m *Machine) CPUTime(w sim.Window) (sum time.Duration) {
 	for _, p := range m.processes {
-		sum += p.Usage.CPU
+		sum += p.Windows.In(w).CPU
 	}
 	return sum
 }

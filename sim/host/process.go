@@ -22,7 +22,9 @@ const (
 
 // A Process is the CPU scheduling state of one server and its fork child.
 type Process struct {
-	Usage   Usage
+	Usage   Usage              // in the measurement window
+	Windows sim.Tallies[Usage] // Usage itself, and the same for each of Config.Windows
+	end     sim.Time           // of the measurement window
 	machine *Machine
 	quota   *quota // nil if there is no limit
 
@@ -36,10 +38,8 @@ type Process struct {
 	displaced  time.Duration // CPU time that each has lost to foreground threads, not yet deducted
 }
 
-// Usage holds the CPU counters of a process. They cover the measurement window.
+// Usage holds the CPU counters of a process in one window.
 type Usage struct {
-	from, to sim.Time
-
 	CPU           time.Duration // CPU time of all threads (usage_usec in cpu.stat)
 	Background    time.Duration // part of CPU that background threads used
 	WhileSpinning time.Duration // part of Background that went to work passed to [Process.RunSpinning]
@@ -49,14 +49,12 @@ type Usage struct {
 	ThrottledPeriods int           // periods in which the quota ran out (nr_throttled)
 }
 
-func (u *Usage) overlap(from, to sim.Time) time.Duration {
-	return max(0, min(to, u.to).Sub(max(from, u.from)))
-}
-
-func (u *Usage) addThrottling(from, to sim.Time) {
-	u.Throttled += u.overlap(from, to)
-	if u.from <= from && from < u.to {
-		u.ThrottledPeriods++
+func (p *Process) addThrottling(from, to sim.Time) {
+	for _, w := range p.Windows {
+		w.Counters.Throttled += w.Overlap(from, to)
+		if w.Contains(from) {
+			w.Counters.ThrottledPeriods++
+		}
 	}
 }
 
@@ -66,11 +64,13 @@ type Config struct {
 	Threads  int           // number of foreground threads, including the main thread
 	Offset   time.Duration // start of the first full CFS period
 	From, To sim.Time      // measurement window
+	Windows  []sim.Window  // further windows in which to count
 }
 
 // NewProcess adds a process to the machine.
 func (m *Machine) NewProcess(c Config) *Process {
-	p := &Process{machine: m, Usage: Usage{from: c.From, to: c.To}}
+	p := &Process{machine: m, end: c.To}
+	p.Windows = sim.NewTallies(&p.Usage, sim.Window{From: c.From, To: c.To}, c.Windows)
 	if c.CPULimit > 0 {
 		p.quota = newQuota(c.Limit, c.Offset)
 	}
@@ -94,7 +94,7 @@ func (p *Process) ThrottledUntil(at sim.Time) sim.Time {
 	}
 	for {
 		p.Advance(at)
-		resume := p.quota.acquire(at, &p.Usage)
+		resume := p.quota.acquire(at, p)
 		if resume == at {
 			return at
 		}
@@ -109,7 +109,9 @@ func (p *Process) NextCore(at sim.Time) sim.Time { return p.machine.nextFree(at)
 // WaitForCore is like NextCore for the main thread, and records the wait in Usage.
 func (p *Process) WaitForCore(now sim.Time) sim.Time {
 	free := p.NextCore(now)
-	p.Usage.RunQueueWait += p.Usage.overlap(max(now, p.queuedUntil), free)
+	for _, w := range p.Windows {
+		w.Counters.RunQueueWait += w.Overlap(max(now, p.queuedUntil), free)
+	}
 	p.queuedUntil = free
 	return free
 }
@@ -148,7 +150,7 @@ const Lookout = 10 * time.Second
 const farFuture = sim.Never / 4
 
 // horizon returns the time after which the quota and the cores are no longer accounted for step by step.
-func (p *Process) horizon() sim.Time { return p.Usage.to.Add(Lookout) }
+func (p *Process) horizon() sim.Time { return p.end.Add(Lookout) }
 
 // unaccountedTime estimates the wall time that CPU time d takes beyond the horizon.
 func (p *Process) unaccountedTime(d time.Duration) time.Duration {
@@ -182,9 +184,19 @@ func (p *Process) limitStep(at sim.Time, step time.Duration, threads int) time.D
 
 // charge accounts for the given number of threads that each use CPU time d.
 func (p *Process) charge(at sim.Time, d time.Duration, threads int) {
-	p.Usage.CPU += p.Usage.overlap(at, at.Add(d)) * time.Duration(threads)
+	for _, w := range p.Windows {
+		w.Counters.CPU += w.Overlap(at, at.Add(d)) * time.Duration(threads)
+	}
 	if p.quota != nil {
 		p.quota.runtime -= d * time.Duration(threads)
+	}
+}
+
+// chargeBackground is like charge for background threads, which start at p.clock.
+func (p *Process) chargeBackground(d time.Duration, threads int) {
+	p.charge(p.clock, d, threads)
+	for _, w := range p.Windows {
+		w.Counters.Background += w.Overlap(p.clock, p.clock.Add(d)) * time.Duration(threads)
 	}
 }
 
@@ -194,7 +206,7 @@ func (p *Process) Advance(to sim.Time) {
 	to = min(to, p.horizon())
 	for p.background > 0 && p.clock < to {
 		if p.quota != nil {
-			p.clock = p.quota.acquire(p.clock, &p.Usage)
+			p.clock = p.quota.acquire(p.clock, p)
 			if p.clock >= to {
 				break
 			}
@@ -206,13 +218,11 @@ func (p *Process) Advance(to sim.Time) {
 		}
 		lost := min(cpu, p.displaced)
 		cpu, p.displaced = cpu-lost, p.displaced-lost
-		before := p.Usage.CPU
-		p.charge(p.clock, cpu, p.spinning)
+		p.chargeBackground(cpu, p.spinning)
 		for j, backlog := range p.backlog {
-			p.charge(p.clock, min(cpu, backlog), 1)
+			p.chargeBackground(min(cpu, backlog), 1)
 			p.backlog[j] -= min(cpu, backlog)
 		}
-		p.Usage.Background += p.Usage.CPU - before
 		p.clock = p.clock.Add(step)
 		p.countBackground()
 	}
@@ -294,7 +304,9 @@ func (p *Process) RunSpinning(at sim.Time, d time.Duration) sim.Time {
 		wall = d * time.Duration(threads) / time.Duration(m.Cores())
 	}
 	end := p.ThrottledUntil(at).Add(wall)
-	p.Usage.WhileSpinning += p.Usage.overlap(end.Add(-d), end)
+	for _, w := range p.Windows {
+		w.Counters.WhileSpinning += w.Overlap(end.Add(-d), end)
+	}
 	return end
 }
 

@@ -49,11 +49,11 @@ func (q *quota) covers(at sim.Time, d time.Duration) bool {
 }
 
 // acquire returns the earliest time, at or after the given one, when a thread may run. The
-// runtime is then positive. Each period that is newly throttled is recorded in u.
-func (q *quota) acquire(at sim.Time, u *Usage) sim.Time {
+// runtime is then positive. Each period that is newly throttled is recorded in p.
+func (q *quota) acquire(at sim.Time, p *Process) sim.Time {
 	at = max(at, q.resumeAt)
 	for q.refill(at); q.runtime <= 0; q.refill(at) {
-		u.addThrottling(max(at, q.periodEnd.Add(-q.period)), q.periodEnd)
+		p.addThrottling(max(at, q.periodEnd.Add(-q.period)), q.periodEnd)
 		at, q.resumeAt = q.periodEnd, q.periodEnd
 	}
 	return at

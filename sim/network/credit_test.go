@@ -51,7 +51,7 @@ func TestCreditIsExtrapolated(t *testing.T) {
 		for at := sim.Time(0); at < sim.Time(2*time.Second); at += sim.Time(time.Millisecond) {
 			h.transmit(at, at, 0, 1, 0, int64(1000*load))
 		}
-		out, _ := h.BaselineLoad(0)
+		out, _ := h.BaselineLoad(h.window, 0)
 		got, ok := h.CreditRunsOutAt(0, nil)
 		if ok != (want > 0) || math.Abs(got-want) > 0.01 ||
 			math.Abs(out-load) > 0.01 {

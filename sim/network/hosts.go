@@ -38,9 +38,10 @@ type Hosts struct {
 	zoneLatency [][]*sim.Quantiles // indexed by sender and receiver zone; nil if latency is uniform
 	draws       sim.Stream
 
-	nics               []*nic // indexed by host; nodes on one machine share a NIC
-	unlimitedBandwidth bool   // no NIC has a bandwidth limit
-	windowEnd          sim.Time
+	nics               []*nic     // indexed by host; nodes on one machine share a NIC
+	unlimitedBandwidth bool       // no NIC has a bandwidth limit
+	window             sim.Window // measurement window
+	otherWindows       []sim.Window
 
 	ledger *trafficLedger // nil until AttributeTraffic is called
 }
@@ -99,27 +100,33 @@ func (h *Hosts) ShareNIC(node, other sim.ActorID) { h.nics[node] = h.nics[other]
 // SameNIC reports whether two nodes share a NIC.
 func (h *Hosts) SameNIC(node, other sim.ActorID) bool { return h.nics[node] == h.nics[other] }
 
-// SetWindow sets the measurement window for BusyTime. CrossZoneBytes also stops counting
-// at its end. The default is the whole run.
-func (h *Hosts) SetWindow(from, to sim.Time) {
-	h.windowEnd = to
+// SetWindow sets the measurement window, and any others in which to count the use of the NICs. CrossZoneBytes
+// stops counting at the end of the former. The default is the whole run.
+func (h *Hosts) SetWindow(from, to sim.Time, others ...sim.Window) {
+	h.window, h.otherWindows = sim.Window{From: from, To: to}, others
 	for _, c := range h.nics {
-		c.window = interval{from, to}
+		c.usage = sim.NewTallies(new(nicUsage), h.window, others)
 	}
 }
 
 // BusyTime returns how long a host's NIC spent sending and receiving during the
 // measurement window.
 func (h *Hosts) BusyTime(node sim.ActorID) (out, in time.Duration) {
-	return h.nics[node].busyOut, h.nics[node].busyIn
+	return h.BusyTimeIn(h.window, node)
 }
 
-// BaselineLoad returns a node's outgoing and incoming traffic during the measurement window
+// BusyTimeIn is like BusyTime for any of the windows that were passed to [Hosts.SetWindow].
+func (h *Hosts) BusyTimeIn(w sim.Window, node sim.ActorID) (out, in time.Duration) {
+	u := h.nics[node].usage.In(w)
+	return u[outbound].busy, u[inbound].busy
+}
+
+// BaselineLoad returns a node's outgoing and incoming traffic during one of those windows
 // as multiples of its baseline bandwidth. They exceed 1 only if the node bursts.
-func (h *Hosts) BaselineLoad(node sim.ActorID) (out, in float64) {
-	c := h.nics[node]
-	window := c.window.to.Sub(c.window.from).Seconds()
-	return (c.busyOut + c.savedOut).Seconds() / window, (c.busyIn + c.savedIn).Seconds() / window
+func (h *Hosts) BaselineLoad(w sim.Window, node sim.ActorID) (out, in float64) {
+	u := h.nics[node].usage.In(w)
+	load := func(side int) float64 { return (u[side].busy + u[side].saved).Seconds() / w.Length().Seconds() }
+	return load(outbound), load(inbound)
 }
 
 // CreditLeft returns the share of a node's burst credit that remains now, in the direction
@@ -141,10 +148,10 @@ func (h *Hosts) CreditRunsOutAt(node sim.ActorID, weights *Weights) (seconds flo
 	if c.creditOut == nil {
 		return 0, false
 	}
-	out, in := h.SustainedLoad(node, weights)
-	seconds, ok = c.creditOut.runsOutAt(c.window.to, out)
-	if inbound, runsOut := c.creditIn.runsOutAt(c.window.to, in); runsOut && (!ok || inbound < seconds) {
-		return inbound, true
+	out, in := h.SustainedLoad(h.window, node, weights)
+	seconds, ok = c.creditOut.runsOutAt(h.window.To, out)
+	if at, runsOut := c.creditIn.runsOutAt(h.window.To, in); runsOut && (!ok || at < seconds) {
+		return at, true
 	}
 	return seconds, ok
 }
@@ -201,7 +208,7 @@ func (h *Hosts) canReorder() bool {
 // transmit passes bytes through the NICs of both hosts and returns the arrival time of
 // the last byte.
 func (h *Hosts) transmit(now, depart sim.Time, from, to host, latency time.Duration, bytes int64) sim.Time {
-	if h.multiZone && h.zones[from] != h.zones[to] && depart < h.windowEnd {
+	if h.multiZone && h.zones[from] != h.zones[to] && depart < h.window.To {
 		h.CrossZoneBytes += bytes
 		if int(max(from, to)) >= h.nodes {
 			h.CrossZoneClientBytes += bytes

@@ -199,7 +199,8 @@ func TestPartialReply(t *testing.T) {
 // A NIC must never be idle while bytes are waiting to be received.
 func TestReceiveIsWorkConserving(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
-		c := nic{picosPerByte: 1000, window: interval{0, sim.Never}} // 1 ns per byte
+		var used nicUsage
+		c := nic{picosPerByte: 1000, usage: sim.NewTallies(&used, sim.Window{To: sim.Never}, nil)} // 1 ns per byte
 		busy := map[sim.Time]bool{}
 		for _, first := range rapid.SliceOfN(rapid.IntRange(0, 100), 1, 20).Draw(t, "arrivals") {
 			bytes := rapid.Int64Range(1, 20).Draw(t, "bytes")
@@ -214,8 +215,8 @@ func TestReceiveIsWorkConserving(t *testing.T) {
 				t.Fatalf("%d bytes starting at %d are received by %d, want %d", bytes, first, got, at)
 			}
 		}
-		if c.busyIn != time.Duration(len(busy)) {
-			t.Errorf("busy for %v, want %d ns", c.busyIn, len(busy))
+		if used[inbound].busy != time.Duration(len(busy)) {
+			t.Errorf("busy for %v, want %d ns", used[inbound].busy, len(busy))
 		}
 		c.receive(1000, 1000, 1)
 		if len(c.receiving) != 1 {

@@ -15,19 +15,30 @@ type nic struct {
 
 	creditOut, creditIn *credit // nil unless the NIC can burst
 
-	window          interval // measurement window for the fields below
-	busyOut, busyIn time.Duration
-	// savedOut and savedIn are how much longer the NIC would have been busy without bursting.
-	savedOut, savedIn time.Duration
+	usage sim.Tallies[nicUsage]
+}
+
+// A nicUsage holds what a NIC has done in one window, for outbound and for inbound traffic.
+type nicUsage [2]struct {
+	busy  time.Duration
+	saved time.Duration // how much longer the NIC would have been busy without bursting
+}
+
+// Indexes into a nicUsage.
+const (
+	outbound = iota
+	inbound
+)
+
+// addBusy records that one side of the NIC is busy during [from, to), or with a negative sign takes that back.
+func (c *nic) addBusy(side int, from, to sim.Time, sign time.Duration) {
+	for _, w := range c.usage {
+		w.Counters[side].busy += sign * w.Overlap(from, to)
+	}
 }
 
 // An interval is the half-open period [from, to).
 type interval struct{ from, to sim.Time }
-
-// overlap returns the length of the intersection of s and [from, to).
-func (s interval) overlap(from, to sim.Time) time.Duration {
-	return max(0, min(to, s.to).Sub(max(from, s.from)))
-}
 
 // picosPerByte converts a bandwidth in bytes per second to picoseconds per byte.
 func picosPerByte(bandwidth int64) int64 {
@@ -49,21 +60,21 @@ func (c *nic) send(depart sim.Time, bytes int64) (first, last sim.Time) {
 		c.sending = interval{depart, depart}
 	}
 	start := c.sending.to
-	c.sending.to = start.Add(c.transferTime(c.creditOut, &c.savedOut, start, bytes))
-	c.busyOut += c.window.overlap(start, c.sending.to)
+	c.sending.to = start.Add(c.transferTime(c.creditOut, outbound, start, bytes))
+	c.addBusy(outbound, start, c.sending.to, 1)
 	return start, c.sending.to
 }
 
 // transferTime returns the duration of a transfer that can draw on the given credit, and
-// adds the time that bursting saves to *saved.
-func (c *nic) transferTime(cr *credit, saved *time.Duration, start sim.Time, bytes int64) time.Duration {
+// records the time that bursting saves on that side.
+func (c *nic) transferTime(cr *credit, side int, start sim.Time, bytes int64) time.Duration {
 	atBaseline := c.transmitTime(bytes)
 	if cr == nil {
 		return atBaseline
 	}
 	d := cr.spend(start, bytes, atBaseline)
-	if c.window.from <= start && start < c.window.to {
-		*saved += atBaseline - d
+	for u := range c.usage.At(start) {
+		u[side].saved += atBaseline - d
 	}
 	return d
 }
@@ -86,7 +97,7 @@ func (c *nic) sendableBy(deadline, depart sim.Time, bytes int64) (sendable int64
 
 // abortSending discards the bytes that have not been sent by the given time.
 func (c *nic) abortSending(now sim.Time) {
-	c.busyOut -= c.window.overlap(max(now, c.sending.from), c.sending.to)
+	c.addBusy(outbound, max(now, c.sending.from), c.sending.to, -1)
 	c.sending.to = min(c.sending.to, now)
 	if c.creditOut != nil {
 		c.creditOut.refund(now)
@@ -113,15 +124,15 @@ func (c *nic) receive(now, first sim.Time, bytes int64) sim.Time {
 	for start < len(c.receiving) && c.receiving[start].to < first {
 		start++
 	}
-	needed := c.transferTime(c.creditIn, &c.savedIn, first, bytes)
+	needed := c.transferTime(c.creditIn, inbound, first, bytes)
 	merged, end := interval{first, first}, start
 	for ; end < len(c.receiving) && merged.to.Add(needed) > c.receiving[end].from; end++ {
 		next := c.receiving[end]
 		needed -= max(0, next.from.Sub(merged.to))
-		c.busyIn += c.window.overlap(merged.to, next.from)
+		c.addBusy(inbound, merged.to, next.from, 1)
 		merged = interval{min(merged.from, next.from), next.to}
 	}
-	c.busyIn += c.window.overlap(merged.to, merged.to.Add(needed))
+	c.addBusy(inbound, merged.to, merged.to.Add(needed), 1)
 	merged.to = merged.to.Add(needed)
 	c.receiving = slices.Replace(c.receiving, start, end, merged)
 	return merged.to

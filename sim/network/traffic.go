@@ -40,17 +40,26 @@ type trafficLedger struct {
 	// These cover the same time as Hosts.CrossZoneBytes.
 	crossZoneClients, crossZoneNodes, written byWorkload
 
-	// These cover the measurement window.
-	out, in         map[*nic]*byWorkload // for NICs that can burst
-	writtenInWindow byWorkload
+	windows sim.Tallies[nicTraffic]
+}
+
+// A nicTraffic attributes the traffic of one window to workloads.
+type nicTraffic struct {
+	out, in map[*nic]*byWorkload // for NICs that can burst
+	written byWorkload
 }
 
 // AttributeTraffic makes h count bytes by workload, without which [Weights] have no effect.
+// Call it after [Hosts.SetWindow].
 func (h *Hosts) AttributeTraffic() {
-	h.ledger = &trafficLedger{out: map[*nic]*byWorkload{}, in: map[*nic]*byWorkload{}}
-	for _, c := range h.nics {
-		if c.creditOut != nil {
-			h.ledger.out[c], h.ledger.in[c] = new(byWorkload), new(byWorkload)
+	h.ledger = &trafficLedger{windows: sim.NewTallies(new(nicTraffic), h.window, h.otherWindows)}
+	for _, w := range h.ledger.windows {
+		t := w.Counters
+		t.out, t.in = map[*nic]*byWorkload{}, map[*nic]*byWorkload{}
+		for _, c := range h.nics {
+			if c.creditOut != nil {
+				t.out[c], t.in[c] = new(byWorkload), new(byWorkload)
+			}
 		}
 	}
 }
@@ -63,7 +72,7 @@ func (h *Hosts) attribute(depart sim.Time, from, to host, m *wire.Message, bytes
 }
 
 func (h *Hosts) addToLedger(depart sim.Time, from, to host, m *wire.Message, bytes int64) {
-	if depart >= h.windowEnd {
+	if depart >= h.window.To {
 		return
 	}
 	l, workload := h.ledger, m.ID.Workload()
@@ -79,13 +88,12 @@ func (h *Hosts) addToLedger(depart sim.Time, from, to host, m *wire.Message, byt
 	default:
 		l.crossZoneNodes[workload] += bytes
 	}
-	if depart < h.nics[from].window.from {
-		return
-	}
-	l.writtenInWindow[workload] += written
-	for _, side := range [...]*byWorkload{l.out[h.nics[from]], l.in[h.nics[to]]} {
-		if side != nil {
-			side[workload] += bytes
+	for t := range l.windows.At(depart) {
+		t.written[workload] += written
+		for _, side := range [...]*byWorkload{t.out[h.nics[from]], t.in[h.nics[to]]} {
+			if side != nil {
+				side[workload] += bytes
+			}
 		}
 	}
 }
@@ -102,13 +110,14 @@ func (h *Hosts) WeightedCrossZoneBytes(weights *Weights) (all, clients float64) 
 
 // SustainedLoad is like [Hosts.BaselineLoad], but applies the given weights if the node can burst, because its
 // credit evens out the traffic.
-func (h *Hosts) SustainedLoad(node sim.ActorID, weights *Weights) (out, in float64) {
-	out, in = h.BaselineLoad(node)
+func (h *Hosts) SustainedLoad(w sim.Window, node sim.ActorID, weights *Weights) (out, in float64) {
+	out, in = h.BaselineLoad(w, node)
 	l, c := h.ledger, h.nics[node]
 	if l == nil || c.creditOut == nil {
 		return out, in
 	}
-	baseline := float64(c.window.to.Sub(c.window.from)) * 1000 / float64(c.picosPerByte) // bytes in the window
-	return weigh(float64(out*baseline), l.out[c], &l.writtenInWindow, weights) / baseline,
-		weigh(float64(in*baseline), l.in[c], &l.writtenInWindow, weights) / baseline
+	t := l.windows.In(w)
+	baseline := float64(w.Length()) * 1000 / float64(c.picosPerByte) // bytes in the window
+	return weigh(float64(out*baseline), t.out[c], &t.written, weights) / baseline,
+		weigh(float64(in*baseline), t.in[c], &t.written, weights) / baseline
 }

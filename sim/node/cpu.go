@@ -133,7 +133,7 @@ func (s *Shared) newHostProcess(id sim.ActorID) *host.Process {
 	if s.Machines == nil {
 		return nil
 	}
-	c := host.Config{Limit: s.Limit, Threads: 1, From: s.Meter.From, To: s.Meter.To}
+	c := host.Config{Limit: s.Limit, Threads: 1, From: s.Meter.From, To: s.Meter.To, Windows: s.Meter.Windows}
 	if s.threading.mode == ownedConnections {
 		c.Threads = s.threading.threads
 	}

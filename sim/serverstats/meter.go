@@ -18,6 +18,8 @@ import (
 // A Meter holds the counters that all nodes of a run share.
 type Meter struct {
 	From, To sim.Time // measurement window; To is exclusive
+	// Windows lists further windows for which nodes keep [Counters]. Set it before calling NewUsage.
+	Windows []sim.Window
 
 	// RequestCost and ByteCost estimate the time that socket I/O adds to a command, in total and in
 	// picoseconds per byte of its values. They only decide how likely it is to become a [Sample].

@@ -18,26 +18,11 @@ type Usage struct {
 	sampler   sampler
 	busy      busyTracker
 
-	Commands      uint64          // commands executed
-	BytesIn       int64           // requests and replication data read
-	QueryReads    int64           // read system calls on connections from clients
-	BytesOut      int64           // bytes written, excluding the cluster bus
-	Busy          time.Duration   // time the main thread was not waiting in the poll
-	IOThreadBusy  time.Duration   // total busy time of the I/O threads
-	ResidenceTime time.Duration   // total time from the arrival of a request to the departure of its reply
-	Series        []time.Duration // Busy per bucket, from the start of the run
+	Counters
+	Windows sim.Tallies[Counters] // Counters itself, and the same for each of Meter.Windows
 
-	Calls           [wire.NumCommands]CallUsage // executed commands, by type
-	ReplicaCommands uint64                      // commands with keys that the node executed as a replica
-	Misses          uint64                      // lookups of missing keys (keyspace_misses)
-
-	Expirations     CallUsage // one call per expired key
-	Evictions       CallUsage // one call per evicted key
-	EvictedElements uint64    // elements of evicted lists
-	OutOfMemory     uint64    // commands rejected with an OOM error
-	Disconnected    uint64    // clients closed for exceeding client-output-buffer-limit
-
-	Bus Bus
+	Series          []time.Duration // Busy per bucket, from the start of the run
+	ReplicaCommands uint64          // commands with keys that the node executed as a replica
 
 	// The remaining fields cover the whole run, including the warm-up.
 
@@ -52,6 +37,28 @@ type Usage struct {
 	Total Totals
 
 	ledger ledger // Busy by category; see [Usage.Accounts]
+}
+
+// Counters holds what one node has done in one window.
+type Counters struct {
+	Commands      uint64        // commands executed
+	BytesIn       int64         // requests and replication data read
+	QueryReads    int64         // read system calls on connections from clients
+	BytesOut      int64         // bytes written, excluding the cluster bus
+	Busy          time.Duration // time the main thread was not waiting in the poll
+	IOThreadBusy  time.Duration // total busy time of the I/O threads
+	ResidenceTime time.Duration // total time from the arrival of a request to the departure of its reply
+
+	Calls  [wire.NumCommands]CallUsage // executed commands, by type
+	Misses uint64                      // lookups of missing keys (keyspace_misses)
+
+	Expirations     CallUsage // one call per expired key
+	Evictions       CallUsage // one call per evicted key
+	EvictedElements uint64    // elements of evicted lists
+	OutOfMemory     uint64    // commands rejected with an OOM error
+	Disconnected    uint64    // clients closed for exceeding client-output-buffer-limit
+
+	Bus Bus
 }
 
 // A CallUsage sums the executions of one command on one node.
@@ -76,9 +83,11 @@ type Bus struct {
 // NewUsage returns zeroed counters for one node.
 func (m *Meter) NewUsage() *Usage {
 	const idle = 64 // a node that is busy for 1/idle of the time already fills its sample
-	return &Usage{meter: m, buckets: sim.NewBuckets(m.bounds), Series: make([]time.Duration, len(m.bounds)-1),
+	u := &Usage{meter: m, buckets: sim.NewBuckets(m.bounds), Series: make([]time.Duration, len(m.bounds)-1),
 		sampler: sampler{threshold: max(1, m.To.Sub(m.From)/maxSamples/idle)},
 		busy:    busyTracker{shortest: longWork}, ioBusy: busyTracker{shortest: longWork}}
+	u.Windows = sim.NewTallies(&u.Counters, sim.Window{From: m.From, To: m.To}, m.Windows)
+	return u
 }
 
 // AddBusy records that the main thread is busy during [from, to).
@@ -87,7 +96,9 @@ func (u *Usage) AddBusy(from, to sim.Time) {
 		u.importing = false
 		u.LongestImport = max(u.LongestImport, to.Sub(from))
 	}
-	u.Busy += u.meter.overlap(from, to)
+	for _, w := range u.Windows {
+		w.Counters.Busy += w.Overlap(from, to)
+	}
 	u.Total.Busy += to.Sub(from)
 	u.spread(u.Series, from, to, 1)
 	u.busy.add(from, to, u.Commands)
@@ -96,7 +107,9 @@ func (u *Usage) AddBusy(from, to sim.Time) {
 // CancelBusy undoes AddBusy for [from, to). Busy time is recorded in advance, so
 // it must be canceled if the process is killed or paused.
 func (u *Usage) CancelBusy(from, to sim.Time) {
-	u.Busy -= u.meter.overlap(from, to)
+	for _, w := range u.Windows {
+		w.Counters.Busy -= w.Overlap(from, to)
+	}
 	u.Total.Busy -= to.Sub(from)
 	u.spread(u.Series, from, to, -1)
 	u.busy.cancel(from)
@@ -115,7 +128,9 @@ func (u *Usage) spread(series []time.Duration, from, to sim.Time, sign time.Dura
 // AddIOThreadBusy records that the I/O thread with the given index is busy during [from, to).
 func (u *Usage) AddIOThreadBusy(thread int, from, to sim.Time) {
 	u.Total.IOBusy += to.Sub(from)
-	u.IOThreadBusy += u.meter.overlap(from, to)
+	for _, w := range u.Windows {
+		w.Counters.IOThreadBusy += w.Overlap(from, to)
+	}
 	if thread == 0 {
 		u.ioBusy.add(from, to, u.Commands)
 	}
@@ -123,38 +138,44 @@ func (u *Usage) AddIOThreadBusy(thread int, from, to sim.Time) {
 
 // RecordCommand counts command m, which finished executing at time at.
 func (u *Usage) RecordCommand(at sim.Time, m *wire.Message) {
-	if !u.meter.Measuring(at) {
-		if at < u.meter.From && m.Command.HasKeys() {
-			u.meter.early.add(m.Slot, m.ExecTime)
+	if u.meter.Measuring(at) {
+		u.sampleCommand(at, m)
+		if m.Command.HasKeys() {
+			u.meter.slots.add(m.Slot, min(m.ExecTime, at.Sub(u.meter.From)))
 		}
-		return
+	} else if at < u.meter.From && m.Command.HasKeys() {
+		u.meter.early.add(m.Slot, m.ExecTime)
 	}
-	u.sampleCommand(at, m)
-	work := min(m.ExecTime, at.Sub(u.meter.From)) // The command may have started before the window.
-	u.Commands++
-	u.Calls[m.Command].add(m.ExecTime, m.Key, m.Keys)
-	u.Calls[m.Command].Work -= m.ExecTime - work
-	if m.Command.HasKeys() {
-		u.meter.slots.add(m.Slot, work)
+	for _, w := range u.Windows {
+		if w.Contains(at) {
+			w.Counters.Commands++
+			call := &w.Counters.Calls[m.Command]
+			call.add(m.ExecTime, m.Key, m.Keys)
+			call.Work -= max(0, m.ExecTime-at.Sub(w.From)) // The command may have started before the window.
+		}
 	}
 }
 
 // ExtendCommand adds extra execution time to a command that is already counted.
 // m.ExecTime must include the extra time.
 func (u *Usage) ExtendCommand(at sim.Time, m *wire.Message, extra time.Duration) {
-	if u.meter.Measuring(at) {
-		u.Calls[m.Command].Work += min(extra, at.Sub(u.meter.From))
-		u.Calls[m.Command].updateLongest(m.ExecTime, m.Key, m.Keys)
+	for _, w := range u.Windows {
+		if w.Contains(at) {
+			call := &w.Counters.Calls[m.Command]
+			call.Work += min(extra, at.Sub(w.From))
+			call.updateLongest(m.ExecTime, m.Key, m.Keys)
+		}
 	}
 }
 
 // RecordFanOut adds the main-thread time [from, to), spent on sending a published
 // message to subscribers, to the execution time of its command and slot.
 func (u *Usage) RecordFanOut(from, to sim.Time, command wire.Command, slot slots.Slot) {
-	work := u.meter.overlap(from, to)
-	u.Calls[command].Work += work
+	for _, w := range u.Windows {
+		w.Counters.Calls[command].Work += w.Overlap(from, to)
+	}
 	if command.HasKeys() {
-		u.meter.slots.usage[slot].Work += work
+		u.meter.slots.usage[slot].Work += u.meter.overlap(from, to)
 	}
 }
 
@@ -179,16 +200,21 @@ func (u *Usage) RecordKeys(at sim.Time, keys []wire.KeyRef, primary bool) {
 // RecordRejection counts a command that was rejected with the given status.
 // Only OOM errors have a counter.
 func (u *Usage) RecordRejection(at sim.Time, status wire.Status) {
-	if status == wire.OutOfMemory && u.meter.Measuring(at) {
-		u.OutOfMemory++
+	if status != wire.OutOfMemory {
+		return
+	}
+	for c := range u.Windows.At(at) {
+		c.OutOfMemory++
 	}
 }
 
 // RecordMiss counts a lookup of a missing key by the given operation.
 func (u *Usage) RecordMiss(at sim.Time, op wire.OpID) {
 	u.Total.Misses++
+	for c := range u.Windows.At(at) {
+		c.Misses++
+	}
 	if u.meter.Measuring(at) {
-		u.Misses++
 		if s := &u.sampler; s.current && s.samples[len(s.samples)-1].OneKey {
 			s.samples[len(s.samples)-1].Missed = true
 		}
@@ -199,8 +225,8 @@ func (u *Usage) RecordMiss(at sim.Time, op wire.OpID) {
 // RecordExpiration counts the deletion of an expired key.
 func (u *Usage) RecordExpiration(at sim.Time, key wire.Key, work time.Duration) {
 	u.Total.Expired++
-	if u.meter.Measuring(at) {
-		u.Expirations.add(work, key, 1)
+	for c := range u.Windows.At(at) {
+		c.Expirations.add(work, key, 1)
 	}
 }
 
@@ -212,8 +238,10 @@ func (u *Usage) RecordEviction(at sim.Time, key wire.Key, elements uint32, work 
 			u.meter.Evicted = make([]bool, len(u.meter.KeyCommands.low))
 		}
 		u.meter.Evicted[key] = true
-		u.EvictedElements += uint64(elements)
-		u.Evictions.add(work, key, 1)
+	}
+	for c := range u.Windows.At(at) {
+		c.EvictedElements += uint64(elements)
+		c.Evictions.add(work, key, 1)
 	}
 }
 
@@ -230,23 +258,23 @@ func (u *Usage) MarkImport() { u.importing = true }
 // RecordDisconnect counts a client closed for exceeding its output buffer limit.
 func (u *Usage) RecordDisconnect(at sim.Time) {
 	u.Total.Disconnected++
-	if u.meter.Measuring(at) {
-		u.Disconnected++
+	for c := range u.Windows.At(at) {
+		c.Disconnected++
 	}
 }
 
 // RecordQueryRead counts one read system call on a client's connection.
 func (u *Usage) RecordQueryRead(at sim.Time) {
-	if u.meter.Measuring(at) {
-		u.QueryReads++
+	for c := range u.Windows.At(at) {
+		c.QueryReads++
 	}
 }
 
 // RecordRead counts bytes read from a connection.
 func (u *Usage) RecordRead(at sim.Time, bytes int64) {
 	u.Total.BytesIn += bytes
-	if u.meter.Measuring(at) {
-		u.BytesIn += bytes
+	for c := range u.Windows.At(at) {
+		c.BytesIn += bytes
 	}
 }
 
@@ -254,39 +282,39 @@ func (u *Usage) RecordRead(at sim.Time, bytes int64) {
 // stay is the time since its request arrived; otherwise stay is 0.
 func (u *Usage) RecordWrite(at sim.Time, bytes int64, stay time.Duration) {
 	u.Total.BytesOut += bytes
-	if u.meter.Measuring(at) {
-		u.BytesOut += bytes
-		u.ResidenceTime += stay
+	for c := range u.Windows.At(at) {
+		c.BytesOut += bytes
+		c.ResidenceTime += stay
 	}
 }
 
 // RecordReplyBytes attributes reply bytes to a command. RecordWrite counts the same bytes
 // in the node's total.
 func (u *Usage) RecordReplyBytes(at sim.Time, command wire.Command, bytes int64) {
-	if u.meter.Measuring(at) {
-		u.Calls[command].ReplyBytes += bytes
+	for c := range u.Windows.At(at) {
+		c.Calls[command].ReplyBytes += bytes
 	}
 }
 
 // RecordPackets counts sent cluster bus packets with the given total size.
 func (u *Usage) RecordPackets(at sim.Time, packets int, bytes int64) {
-	if u.meter.Measuring(at) {
-		u.Bus.Sent += uint64(packets)
-		u.Bus.BytesOut += bytes
+	for c := range u.Windows.At(at) {
+		c.Bus.Sent += uint64(packets)
+		c.Bus.BytesOut += bytes
 	}
 }
 
 // RecordLinkQueue records the size of the longest cluster bus send queue.
 func (u *Usage) RecordLinkQueue(at sim.Time, bytes int64) {
-	if u.meter.Measuring(at) {
-		u.Bus.QueueMax = max(u.Bus.QueueMax, bytes)
+	for c := range u.Windows.At(at) {
+		c.Bus.QueueMax = max(c.Bus.QueueMax, bytes)
 	}
 }
 
 // RecordConnect counts an attempt to open a cluster bus link.
 func (u *Usage) RecordConnect(at sim.Time) {
-	if u.meter.Measuring(at) {
-		u.Bus.Connects++
+	for c := range u.Windows.At(at) {
+		c.Bus.Connects++
 	}
 }
 

@@ -2,6 +2,7 @@ package collect
 
 import (
 	"math"
+	"slices"
 	"time"
 
 	"hotslot/result"
@@ -18,12 +19,13 @@ import (
 type clientStats struct {
 	cl        *cluster.Cluster
 	workloads []Workload
-	groups    []group // operations of each workload
-	all       group   // operations of all workloads
+	window    sim.Window // that the counters of the groups cover
+	groups    []group    // operations of each workload
+	all       group      // operations of all workloads
 }
 
 func newClientStats(cl *cluster.Cluster, all []Workload, workloadOf []int) *clientStats {
-	cs := &clientStats{cl: cl, workloads: all, groups: make([]group, len(all))}
+	cs := &clientStats{cl: cl, workloads: all, window: cl.Span.Window(), groups: make([]group, len(all))}
 	cs.all.latency = clientstats.NewHistogram()
 	for i := range cs.groups {
 		cs.groups[i].latency = clientstats.NewHistogram()
@@ -41,10 +43,26 @@ func newClientStats(cl *cluster.Cluster, all []Workload, workloadOf []int) *clie
 			cs.all.stranded += stranded
 		}
 	}
-	for _, r := range cl.Client.LocalCache.BackgroundRecorders() { // Flushes and fills are not operations.
-		cs.all.Retries += r.Measured.Retries
-	}
+	cs.addBackgroundRetries()
 	return cs
+}
+
+// in returns cs with the [clientstats.Counters] of w. The outcomes of operations still cover the measured interval.
+func (cs clientStats) in(w sim.Window) *clientStats {
+	cs.window, cs.groups = w, slices.Clone(cs.groups)
+	for i := range cs.groups {
+		cs.groups[i].useCountersOf(w)
+	}
+	cs.all.useCountersOf(w)
+	cs.addBackgroundRetries()
+	return &cs
+}
+
+// addBackgroundRetries counts the retries of flushes and fills, which are not operations.
+func (cs *clientStats) addBackgroundRetries() {
+	for _, r := range cs.cl.Client.LocalCache.BackgroundRecorders() {
+		cs.all.Retries += r.Tallies.In(cs.window).Retries
+	}
 }
 
 // of returns the operations of the named workload, or of all workloads if there is no such workload.
@@ -139,10 +157,13 @@ func (cs *clientStats) offeredLoad(g *group) float64 {
 }
 
 // staleReads returns the number of stale values read. One MGET can return several.
-func (cs *clientStats) staleReads() float64 { return float64(cs.cl.History.Stale + cs.all.Stale) }
+func (cs *clientStats) staleReads() float64 {
+	return float64(cs.cl.History.StaleWindows.In(cs.window).Stale + cs.all.Stale)
+}
 
 func (cs *clientStats) meanStaleAge() float64 {
-	return ratio(micros(cs.cl.History.StaleAge)+float64(1e6*cs.all.StaleSeconds), cs.staleReads())
+	atNodes := cs.cl.History.StaleWindows.In(cs.window).StaleAge
+	return ratio(micros(atNodes)+float64(1e6*cs.all.StaleSeconds), cs.staleReads())
 }
 
 func (cs *clientStats) utilization() float64 { return cs.cl.Client.Processors.Utilization() }

@@ -42,7 +42,7 @@ func (r *Run) FanOut(i int) float64 {
 
 // MissRatio returns the share of key lookups that miss.
 func (r *Run) MissRatio() float64 {
-	return ratio(r.nodes.total(func(u *serverstats.Usage) float64 {
+	return ratio(r.nodes.total(func(u *serverstats.Counters) float64 {
 		return float64(u.Misses)
 	}), sum(r.nodes.each(r.nodes.lookups)))
 }

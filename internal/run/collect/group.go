@@ -99,6 +99,14 @@ func (g *group) add(r *clientstats.Recorder) {
 	g.Measured.Add(&r.Measured)
 }
 
+// useCountersOf replaces the counters of g with those of w.
+func (g *group) useCountersOf(w sim.Window) {
+	g.Counters = clientstats.Counters{}
+	for _, r := range g.recorders {
+		g.Counters.Add(r.Tallies.In(w))
+	}
+}
+
 // completed returns the number of operations that succeeded in [from, to).
 func (g *group) completed(from, to sim.Time) (n uint64) {
 	for r, i := range g.intervals(from, to) {

@@ -58,9 +58,9 @@ func (r *Run) OverrunningJobs() (all []int) {
 	return all
 }
 
-// longTermWeights returns the weights that convert the traffic since from to a mean over the whole interval of
-// each periodic workload. The argument must be the start of the run or of the measurement.
-func (cs *clientStats) longTermWeights(from sim.Time) *network.Weights {
+// longTermWeights returns the weights that convert the traffic in w to a mean over the whole interval of each periodic
+// workload. The window must be the whole run, or one for which the run kept counters.
+func (cs *clientStats) longTermWeights(w sim.Window) *network.Weights {
 	var weights network.Weights
 	for i := range weights {
 		weights[i] = 1
@@ -68,12 +68,12 @@ func (cs *clientStats) longTermWeights(from sim.Time) *network.Weights {
 	for i, load := range cs.cl.Config.Workloads {
 		r := cs.cl.Recorders[i]
 		started := r.Started
-		if from > 0 {
-			started = r.Measured.Started
+		if w != (sim.Window{To: r.To}) {
+			started = r.Tallies.In(w).Started
 		}
 		if load.Job != nil && started > 0 {
 			rate := cs.workloads[load.Number/workloads.MaxLoads].Spec.MeanBurstRate()
-			weights[load.Number] = rate / perSecond(started, from, r.To)
+			weights[load.Number] = rate / perSecond(started, w.From, w.To)
 		}
 	}
 	return &weights
@@ -83,7 +83,7 @@ func (cs *clientStats) longTermWeights(from sim.Time) *network.Weights {
 // the part of it that clients and proxies send or receive.
 func (cs *clientStats) crossZoneRates() (all, clients float64) {
 	hosts := &cs.cl.Net.Hosts
-	all, clients = hosts.WeightedCrossZoneBytes(cs.longTermWeights(0))
+	all, clients = hosts.WeightedCrossZoneBytes(cs.longTermWeights(sim.Window{To: cs.cl.Span.To}))
 	seconds := cs.cl.Span.To.Sub(0).Seconds()
 	return all / seconds, clients / seconds
 }

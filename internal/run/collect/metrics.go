@@ -20,7 +20,7 @@ import (
 
 // An evaluation computes one metric. Package metric says what the metric means.
 type evaluation struct {
-	value       func(*query) float64 // value for the measured interval
+	value       func(*query) float64 // value for the measured interval, or for any window if it is [metric.Counted]
 	windowValue func(*query) float64 // value for a window; set if and only if the metric is a [metric.Series]
 
 	// denominator returns the denominator of a ratio or mean. If it is 0, the value is NaN.
@@ -119,7 +119,7 @@ var evaluations = map[metric.ID]evaluation{
 		return mean(q.owners.eachReplica(q.nodes.utilization))
 	}},
 	metric.NodeCommands: {value: func(q *query) float64 {
-		return q.nodes.commands(q.node) / MeasuredSeconds(q.cl)
+		return q.nodes.commands(q.node) / q.nodes.seconds()
 	}},
 	metric.NodeShareMax: {
 		value: func(q *query) float64 {
@@ -160,7 +160,7 @@ var evaluations = map[metric.ID]evaluation{
 		return largest(q.nodes.each(q.nodes.throttledTime))
 	}},
 	metric.BytesOut: {value: func(q *query) float64 {
-		return sum(q.nodes.each(q.nodes.bytesOut)) / MeasuredSeconds(q.cl)
+		return sum(q.nodes.each(q.nodes.bytesOut)) / q.nodes.seconds()
 	}},
 	metric.BytesCrossZone: {value: func(q *query) float64 {
 		all, _ := q.clients.crossZoneRates()
@@ -362,10 +362,10 @@ var evaluations = map[metric.ID]evaluation{
 
 	// Cluster bus.
 	metric.BusBytes: {value: func(q *query) float64 {
-		return mean(q.eachSelectedNode(q.nodes.busBytes)) / MeasuredSeconds(q.cl)
+		return mean(q.eachSelectedNode(q.nodes.busBytes)) / q.nodes.seconds()
 	}},
 	metric.BusMessages: {value: func(q *query) float64 {
-		return mean(q.eachSelectedNode(q.nodes.busMessages)) / MeasuredSeconds(q.cl)
+		return mean(q.eachSelectedNode(q.nodes.busMessages)) / q.nodes.seconds()
 	}},
 	metric.BusMessageBytes: {
 		value: func(q *query) float64 {
@@ -374,12 +374,12 @@ var evaluations = map[metric.ID]evaluation{
 		denominator: func(q *query) float64 { return sum(q.nodes.each(q.nodes.busMessages)) },
 	},
 	metric.BusQueueMax: {value: func(q *query) float64 {
-		return largest(q.eachSelectedNode(func(i int) float64 { return float64(q.nodes.usage(i).Bus.QueueMax) }))
+		return largest(q.eachSelectedNode(func(i int) float64 { return float64(q.nodes.counters(i).Bus.QueueMax) }))
 	}},
 	metric.BusConnects: {value: func(q *query) float64 {
 		return sum(q.eachSelectedNode(func(i int) float64 {
-			return float64(q.nodes.usage(i).Bus.Connects)
-		})) / MeasuredSeconds(q.cl)
+			return float64(q.nodes.counters(i).Bus.Connects)
+		})) / q.nodes.seconds()
 	}},
 	metric.BusUtilizationMax:  {value: func(q *query) float64 { return largest(q.busUtilization()) }},
 	metric.BusUtilizationMean: {value: func(q *query) float64 { return mean(q.busUtilization()) }},
@@ -521,6 +521,9 @@ var evaluations = map[metric.ID]evaluation{
 	metric.MemoryMax: {
 		value: fullestPrimary,
 		denominator: func(q *query) float64 {
+			if q.HasWindow() {
+				return float64(len(q.cl.PrimaryBytes[q.to]))
+			}
 			return sum(q.nodes.eachRunning(q.nodes.isPrimary))
 		},
 	},
@@ -535,7 +538,7 @@ var evaluations = map[metric.ID]evaluation{
 		return ratio(max(float64(q.cl.MemoryNeeded), later), float64(q.cl.Config.Node.Maxmemory))
 	}},
 	metric.EvictedKeys: {
-		value:     sumUsage(func(usage *serverstats.Usage) float64 { return float64(usage.Evictions.Count) }),
+		value:     sumCounters(func(c *serverstats.Counters) float64 { return float64(c.Evictions.Count) }),
 		truncated: evictsLater,
 	},
 	metric.LFUCounterMax: {value: func(q *query) float64 {
@@ -548,7 +551,7 @@ var evaluations = map[metric.ID]evaluation{
 		value: func(q *query) float64 { _, longest := q.cl.Nodes[0].DB().ListStats(); return float64(longest) },
 	},
 	metric.ListEvicted: {
-		value: sumUsage(func(usage *serverstats.Usage) float64 { return float64(usage.EvictedElements) }),
+		value: sumCounters(func(c *serverstats.Counters) float64 { return float64(c.EvictedElements) }),
 		truncated: func(q *query) bool {
 			return evictsLater(q) && strings.HasPrefix(q.cl.Config.Node.MaxmemoryPolicy, "allkeys-")
 		},
@@ -567,7 +570,7 @@ var evaluations = map[metric.ID]evaluation{
 		return sum(q.nodes.each(func(i int) float64 { return indicator(q.run.BufferGrowth(i) > 0) }))
 	}},
 	metric.OutputBuffersDisconnected: {
-		value: sumUsage(func(usage *serverstats.Usage) float64 { return float64(usage.Disconnected) }),
+		value: sumCounters(func(c *serverstats.Counters) float64 { return float64(c.Disconnected) }),
 	},
 
 	// Batch jobs and job queues.
@@ -611,8 +614,8 @@ func overMigrations(merge func([]float64) float64, value func(*operator.Migratio
 	return func(q *query) float64 { return merge(q.eachMigration(value)) }
 }
 
-// sumUsage returns a metric function that sums value over all nodes.
-func sumUsage(value func(*serverstats.Usage) float64) func(*query) float64 {
+// sumCounters returns a metric function that sums value over all nodes.
+func sumCounters(value func(*serverstats.Counters) float64) func(*query) float64 {
 	return func(q *query) float64 { return q.nodes.total(value) }
 }
 
@@ -701,7 +704,7 @@ func mostConnections(q *query) float64 {
 
 func nodeLookups(q *query) float64 { return sum(q.nodes.each(q.nodes.lookups)) }
 
-var misses = sumUsage(func(usage *serverstats.Usage) float64 { return float64(usage.Misses) })
+var misses = sumCounters(func(c *serverstats.Counters) float64 { return float64(c.Misses) })
 
 // cacheSize returns the size of the local caches: as projected, or as measured at the end of the window.
 func cacheSize(q *query) cache.Size {
@@ -714,10 +717,10 @@ func cacheSize(q *query) cache.Size {
 // fullestPrimary returns the bytes of data on the primary that has the most: as projected, or as measured at the
 // end of the window.
 func fullestPrimary(q *query) float64 {
-	if !q.isWindowRun {
-		return largest(q.nodes.each(func(i int) float64 { return q.run.projections[i].used }))
+	if q.HasWindow() {
+		return largest(q.cl.PrimaryBytes[q.to])
 	}
-	return largest(q.nodes.eachRunning(func(i int) float64 { return q.nodes.isPrimary(i) * q.nodes.memory(i) }))
+	return largest(q.nodes.each(func(i int) float64 { return q.run.projections[i].used }))
 }
 
 func originReads(q *query) float64 { return float64(q.clients.origin().Latency.Count()) }

@@ -15,15 +15,27 @@ import (
 // methods identify a node by its index in cl.Nodes.
 type nodeStats struct {
 	cl      *cluster.Cluster
-	weights *network.Weights // for the traffic in the measured interval
+	window  sim.Window       // that the counters cover
+	weights *network.Weights // for the traffic in that window
 }
 
-// usage returns the usage counters of node i.
+// newNodeStats returns the measurements of the nodes in the same window as those of the clients.
+func newNodeStats(cs *clientStats) *nodeStats {
+	return &nodeStats{cs.cl, cs.window, cs.longTermWeights(cs.window)}
+}
+
+// seconds returns the length of the window.
+func (ns *nodeStats) seconds() float64 { return ns.window.Length().Seconds() }
+
+// counters returns the counters of node i in the window.
+func (ns *nodeStats) counters(i int) *serverstats.Counters { return ns.usage(i).Windows.In(ns.window) }
+
+// usage returns all that was recorded about node i, whatever the window.
 func (ns *nodeStats) usage(i int) *serverstats.Usage { return ns.cl.Nodes[i].Usage() }
 
 // utilization returns the main-thread utilization of node i, from 0 to 1.
 func (ns *nodeStats) utilization(i int) float64 {
-	return ns.usage(i).Busy.Seconds() / MeasuredSeconds(ns.cl)
+	return ns.counters(i).Busy.Seconds() / ns.seconds()
 }
 
 // downShare returns the share of the given interval in which node i is dead, from 0 to 1.
@@ -47,8 +59,8 @@ func (ns *nodeStats) downShare(i int, from, to sim.Time) float64 {
 
 // nicUtilization returns the utilization of node i's NIC in the busier direction.
 func (ns *nodeStats) nicUtilization(i int) float64 {
-	out, in := ns.cl.Net.Hosts.BusyTime(ns.cl.Nodes[i].ID())
-	return max(out, in).Seconds() / MeasuredSeconds(ns.cl)
+	out, in := ns.cl.Net.Hosts.BusyTimeIn(ns.window, ns.cl.Nodes[i].ID())
+	return max(out, in).Seconds() / ns.seconds()
 }
 
 // bytesOut returns the number of bytes that node i sent. With limited bandwidth, this can
@@ -56,19 +68,19 @@ func (ns *nodeStats) nicUtilization(i int) float64 {
 func (ns *nodeStats) bytesOut(i int) float64 {
 	bandwidth := ns.cl.Config.Network.NodeBandwidth
 	id := ns.cl.Nodes[i].ID()
-	written := float64(ns.usage(i).BytesOut)
+	written := float64(ns.counters(i).BytesOut)
 	if bandwidth == 0 {
 		return written
 	}
-	out, _ := ns.cl.Net.Hosts.BaselineLoad(id)
-	sent := out * MeasuredSeconds(ns.cl) * float64(bandwidth)
+	out, _ := ns.cl.Net.Hosts.BaselineLoad(ns.window, id)
+	sent := out * ns.seconds() * float64(bandwidth)
 	if !ns.cl.Shape.Distribution.IsGrid() {
 		return sent
 	}
 	nicTotal := 0.0 // split the NIC's traffic among the member's threads
-	for _, n := range ns.cl.Nodes {
+	for j, n := range ns.cl.Nodes {
 		if ns.cl.Net.Hosts.SameNIC(id, n.ID()) {
-			nicTotal += float64(n.Usage().BytesOut)
+			nicTotal += float64(ns.counters(j).BytesOut)
 		}
 	}
 	return sent * ratio(written, nicTotal)
@@ -84,7 +96,7 @@ func (ns *nodeStats) each(value func(int) float64) []float64 {
 }
 
 // commands returns the number of commands that node i executed.
-func (ns *nodeStats) commands(i int) float64 { return float64(ns.usage(i).Commands) }
+func (ns *nodeStats) commands(i int) float64 { return float64(ns.counters(i).Commands) }
 
 // memory returns the bytes that node i uses for data at the end of the measured interval.
 func (ns *nodeStats) memory(i int) float64 { return ns.cl.Outlooks[i].Used }
@@ -94,7 +106,7 @@ func (ns *nodeStats) memory(i int) float64 { return ns.cl.Outlooks[i].Used }
 func (ns *nodeStats) lookups(i int) (keys float64) {
 	for c := range wire.NumCommands {
 		if c.HasKeys() && !c.Publishes() && (!c.Writes() || c.Shrinks()) {
-			keys += float64(ns.usage(i).Calls[c].TotalKeys)
+			keys += float64(ns.counters(i).Calls[c].TotalKeys)
 		}
 	}
 	return keys
@@ -105,8 +117,8 @@ func (ns *nodeStats) lookups(i int) (keys float64) {
 func (ns *nodeStats) topologyUsage(i int) (requests uint64, work time.Duration) {
 	for c := range wire.NumCommands {
 		if c.IsTopologyQuery() {
-			requests += ns.usage(i).Calls[c].Count
-			work += ns.usage(i).Calls[c].Work
+			requests += ns.counters(i).Calls[c].Count
+			work += ns.counters(i).Calls[c].Work
 		}
 	}
 	return requests, work
@@ -114,12 +126,12 @@ func (ns *nodeStats) topologyUsage(i int) (requests uint64, work time.Duration) 
 
 func (ns *nodeStats) topologyRequests(i int) float64 {
 	requests, _ := ns.topologyUsage(i)
-	return float64(requests) / MeasuredSeconds(ns.cl)
+	return float64(requests) / ns.seconds()
 }
 
 func (ns *nodeStats) topologyCPU(i int) float64 {
 	_, work := ns.topologyUsage(i)
-	return work.Seconds() / MeasuredSeconds(ns.cl)
+	return work.Seconds() / ns.seconds()
 }
 
 // proxyConnections returns the number of connections from the proxy to node i.
@@ -148,9 +160,9 @@ func (ns *nodeStats) clusterDownCount() (n int) {
 }
 
 // busBytes and busMessages return the traffic that node i sent on the cluster bus.
-func (ns *nodeStats) busBytes(i int) float64 { return float64(ns.usage(i).Bus.BytesOut) }
+func (ns *nodeStats) busBytes(i int) float64 { return float64(ns.counters(i).Bus.BytesOut) }
 
-func (ns *nodeStats) busMessages(i int) float64 { return float64(ns.usage(i).Bus.Sent) }
+func (ns *nodeStats) busMessages(i int) float64 { return float64(ns.counters(i).Bus.Sent) }
 
 // shardCommands returns the number of commands executed by primary and by any of its
 // replicas that served reads. Per-slot counts include all of them.
@@ -172,15 +184,15 @@ func (ns *nodeStats) rejectedConns(i int) float64 {
 func (ns *nodeStats) keyedCommands(node int, writes bool) (count uint64) {
 	for c := range wire.NumCommands {
 		if c.HasKeys() && c.Writes() == writes {
-			count += ns.usage(node).Calls[c].Count
+			count += ns.counters(node).Calls[c].Count
 		}
 	}
 	return count
 }
 
 // total sums value over the usage counters of all nodes.
-func (ns *nodeStats) total(value func(*serverstats.Usage) float64) float64 {
-	return sum(ns.each(func(i int) float64 { return value(ns.usage(i)) }))
+func (ns *nodeStats) total(value func(*serverstats.Counters) float64) float64 {
+	return sum(ns.each(func(i int) float64 { return value(ns.counters(i)) }))
 }
 
 // longestRestore returns the longest time that importing keys blocked any main thread, in
@@ -220,7 +232,7 @@ func (ns *nodeStats) eachRunning(value func(int) float64) []float64 {
 // ioThreadUtilization returns the mean utilization of node i's I/O threads.
 func (ns *nodeStats) ioThreadUtilization(i int) float64 {
 	threads := float64(ns.cl.Config.Node.IOThreads - 1)
-	return ratio(ns.cl.Nodes[i].Usage().IOThreadBusy.Seconds(), MeasuredSeconds(ns.cl)*threads)
+	return ratio(ns.counters(i).IOThreadBusy.Seconds(), ns.seconds()*threads)
 }
 
 // machines returns the number of hosts used by the initial and added nodes.

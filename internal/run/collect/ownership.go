@@ -3,6 +3,7 @@ package collect
 import (
 	"slices"
 
+	"hotslot/sim"
 	"hotslot/sim/cluster"
 	"hotslot/sim/slots"
 	"hotslot/sim/wire"
@@ -21,23 +22,18 @@ type ownership struct {
 // newOwnership derives slot ownership from the promotions and migrations on the timeline.
 func newOwnership(cl *cluster.Cluster) *ownership {
 	o := &ownership{cl: cl, final: finalSlotTable(cl), unmoved: make([]bool, slotCount),
-		wasPrimary: make([]bool, len(cl.Nodes))}
+		wasPrimary: primariesBefore(cl, sim.Never)}
 	for slot := range o.unmoved {
 		o.unmoved[slot] = o.final[slot] != slots.None
-	}
-	for i := range cl.Shape.Primaries {
-		o.wasPrimary[i] = true
 	}
 	first := cl.Shape.Table()
 	for _, e := range cl.Timeline.Events {
 		switch e.Kind {
 		case wire.EventBecamePrimary:
-			o.wasPrimary[e.Node] = true
 			if IsSlotless(cl) { // the new primary takes over all keys
 				clear(o.unmoved)
 			}
 		case wire.EventSlotOwner:
-			o.wasPrimary[e.Node] = o.wasPrimary[e.Node] || e.About == e.Node
 			for run, owner := range first.RunsIn(slots.Range{First: slots.Slot(e.A), Last: slots.Slot(e.B)}) {
 				if e.About != owner { // otherwise a new node has merely learned the initial owner
 					clear(o.unmoved[run.First : run.Last+1])
@@ -46,6 +42,27 @@ func newOwnership(cl *cluster.Cluster) *ownership {
 		}
 	}
 	return o
+}
+
+// primariesBefore reports for each node whether it was a primary at any time before end.
+func primariesBefore(cl *cluster.Cluster, end sim.Time) []bool {
+	was := make([]bool, len(cl.Nodes))
+	for i := range cl.Shape.Primaries {
+		was[i] = true
+	}
+	for _, e := range cl.Timeline.Events {
+		isPrimary := e.Kind == wire.EventBecamePrimary || e.Kind == wire.EventSlotOwner && e.About == e.Node
+		if isPrimary && e.At < end {
+			was[e.Node] = true
+		}
+	}
+	return was
+}
+
+// before returns o with only those nodes as primaries that had that role before end.
+func (o ownership) before(end sim.Time) *ownership {
+	o.wasPrimary = primariesBefore(o.cl, end)
+	return &o
 }
 
 // soleOwner returns the node that owned slot for the whole run, if there is one.

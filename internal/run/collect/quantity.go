@@ -1,8 +1,10 @@
 package collect
 
 import (
+	"slices"
 	"time"
 
+	"hotslot/internal/metric"
 	"hotslot/result"
 	"hotslot/sim"
 	"hotslot/sim/cluster"
@@ -56,15 +58,54 @@ func BucketBoundaries(c *cluster.Config, quantities []result.Quantity) (cuts []s
 		cuts = append(cuts, quarter(sim.Time(c.Warmup), length, i))
 	}
 	for _, w := range seriesWindows(quantities) {
-		from, to, ok := resolveWindow(w, c.ScheduledAt)
-		if w.ToEnd {
-			to = from.Add(eventDuration(c, w.ToEvent))
-		}
-		if ok {
+		if from, to, ok := scheduledBounds(c, w); ok {
 			cuts = append(cuts, from, to)
 		}
 	}
 	return cuts
+}
+
+// scheduledBounds is like [timeline.windowBounds] before the run. ok is false if the times are not known in advance.
+func scheduledBounds(c *cluster.Config, w result.Window) (from, to sim.Time, ok bool) {
+	from, to, ok = resolveWindow(w, c.ScheduledAt)
+	if w.ToEnd {
+		to = sim.Never
+		if lasts := eventDuration(c, w.ToEvent); lasts > 0 {
+			to = from.Add(lasts)
+		}
+	}
+	return max(0, from), min(to, sim.Time(c.Warmup+c.Duration)), ok
+}
+
+// countedWindows returns the distinct windows for which the quantities need counters, as far as bounds knows them.
+func countedWindows(quantities []result.Quantity, bounds func(result.Window) (from, to sim.Time, ok bool)) (
+	all []sim.Window) {
+
+	for _, q := range quantities {
+		if !q.HasWindow() || q.Metric.Info().Span != metric.Counted {
+			continue
+		}
+		from, to, ok := bounds(q.Window)
+		if w := (sim.Window{From: from, To: to}); ok && from < to && !slices.Contains(all, w) {
+			all = append(all, w)
+		}
+	}
+	return all
+}
+
+// Windows returns the windows for which a run must keep counters, as far as their times are known in advance.
+func Windows(c *cluster.Config, quantities []result.Quantity) []sim.Window {
+	return countedWindows(quantities, func(w result.Window) (from, to sim.Time, ok bool) {
+		return scheduledBounds(c, w)
+	})
+}
+
+// MissingWindows returns the windows of the quantities for which r kept no counters. If there are any, the run must be
+// repeated with them.
+func (r *Run) MissingWindows(quantities []result.Quantity) []sim.Window {
+	return slices.DeleteFunc(countedWindows(quantities, r.timeline.windowBounds), func(w sim.Window) bool {
+		return slices.Contains(r.cl.Span.Windows, w)
+	})
 }
 
 // MissingBoundaries returns the ends of the quantities' windows that did not fall on bucket

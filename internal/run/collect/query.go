@@ -39,7 +39,7 @@ type query struct {
 // event that never happened.
 //
 // Value panics if the metric is unknown, or if [Run.NeedsSeparateRun] reports that the quantity needs
-// a separate run.
+// a separate run, or if [Run.MissingWindows] returns its window.
 func (r *Run) Value(quantity result.Quantity) float64 { return r.value(quantity, false) }
 
 // WindowValue evaluates a quantity in the separate run that measures only its window. Nothing is projected.
@@ -69,20 +69,30 @@ func (r *Run) value(quantity result.Quantity, isWindowRun bool) float64 {
 		q.from, q.to = r.cl.Span.From, r.cl.Span.To
 		return q.bound(&e, e.windowValue(q))
 	}
-	if !quantity.HasWindow() {
-		if e.denominator != nil && e.denominator(q) == 0 {
-			return math.NaN()
+	if quantity.HasWindow() {
+		var happened bool
+		switch q.from, q.to, happened = r.timeline.windowBounds(quantity.Window); {
+		case !happened:
+			return unknownWindow
+		case q.from >= q.to:
+			return math.NaN() // the window lies outside the run
+		case quantity.Metric.Info().Span != metric.Counted:
+			return q.bound(&e, e.windowValue(q))
 		}
-		return q.bound(&e, e.value(q))
+		q.useCountersOf(sim.Window{From: q.from, To: q.to})
 	}
-	var happened bool
-	switch q.from, q.to, happened = r.timeline.windowBounds(quantity.Window); {
-	case !happened:
-		return unknownWindow
-	case q.from >= q.to:
-		return math.NaN() // the window lies outside the run
+	if e.denominator != nil && e.denominator(q) == 0 {
+		return math.NaN()
 	}
-	return q.bound(&e, e.windowValue(q))
+	return q.bound(&e, e.value(q))
+}
+
+// useCountersOf makes q read the counters of w in place of those of the measured interval.
+func (q *query) useCountersOf(w sim.Window) {
+	q.clients = q.clients.in(w)
+	q.ops = q.clients.of(q.Selector["workload"])
+	q.nodes = newNodeStats(q.clients)
+	q.owners = q.owners.before(w.To)
 }
 
 // bound returns value, or never if q asks for an upper bound and the measurement was cut
@@ -95,9 +105,9 @@ func (q *query) bound(e *evaluation, value float64) float64 {
 }
 
 // NeedsSeparateRun reports whether a quantity needs a separate run that measures only its window, and
-// returns that window. This is the case for metrics that are not recorded as time series.
+// returns that window; see [metric.Info.RepeatsRun].
 func (r *Run) NeedsSeparateRun(quantity result.Quantity) (from, to sim.Time, ok bool) {
-	if !quantity.HasWindow() || quantity.Metric.Info().Span == metric.Series {
+	if !quantity.HasWindow() || !quantity.Metric.Info().RepeatsRun() {
 		return 0, 0, false
 	}
 	from, to, ok = r.timeline.windowBounds(quantity.Window)
@@ -134,7 +144,7 @@ func (r *Run) bytesPerOp() float64 {
 	commands := float64(r.clients.all.Commands[wire.ReadOp] + r.clients.all.Commands[wire.WriteOp])
 	succeeded := float64(r.clients.all.latency.Count())
 	read := max(good, min(float64(r.clients.all.Started), ratio(succeeded*executed, commands)))
-	in := r.nodes.total(func(usage *serverstats.Usage) float64 { return float64(usage.BytesIn) })
+	in := r.nodes.total(func(c *serverstats.Counters) float64 { return float64(c.BytesIn) })
 	return ratio(in, read) + ratio(sum(r.nodes.each(r.nodes.bytesOut)), good)
 }
 

@@ -62,7 +62,7 @@ type Pricer func(measured *result.Cost) *result.MonthlyCost
 // index in all of the workload that cl.Recorders[i] belongs to.
 func New(strategy string, cl *cluster.Cluster, all []Workload, workloadOf []int, price Pricer) *Run {
 	clients := newClientStats(cl, all, workloadOf)
-	nodes, owners := &nodeStats{cl, clients.longTermWeights(cl.Span.From)}, newOwnership(cl)
+	nodes, owners := newNodeStats(clients), newOwnership(cl)
 	byNumber := map[int]int{}
 	for i, w := range cl.Config.Workloads {
 		byNumber[w.Number] = workloadOf[i]

@@ -131,7 +131,11 @@ func (r *Run) Dumps() (all []result.Dump) {
 func (r *Run) Fingerprint() uint64 {
 	h := fnv.New64a()
 	for _, rec := range r.cl.Recorders {
-		fmt.Fprintln(h, rec.Started, rec.Succeeded, rec.Failed, rec.Measured)
+		m := &rec.Measured
+		counters := fmt.Sprint(m.Started, m.Completed, m.Failed, m.Replies, m.Ops, m.Commands, m.RoundTrips,
+			m.Borrows, m.PoolWaits, m.RefreshWaits, m.RefreshWaitTime, m.Retries, m.RetriedWrites, m.WaitTimeouts,
+			m.FurtherKeys, m.Hits, m.Coalesced, m.Refused, m.Stale, m.StaleSeconds, m.StaleMax)
+		fmt.Fprintln(h, rec.Started, rec.Succeeded, rec.Failed, "{"+counters+"}")
 		rec.Latency.Hash(h)
 	}
 	for _, n := range r.cl.Nodes {
@@ -319,8 +323,8 @@ func (r *Run) cost() result.Cost {
 		Durability: r.cl.Config.Node.Durability(),
 		LostWrites: float64(r.cl.LostWrites()),
 		OriginRate: r.clients.originRate(r.cl.Span.From, r.cl.Span.To),
-		Evicted: r.nodes.total(func(usage *serverstats.Usage) float64 {
-			return float64(usage.Evictions.Count)
+		Evicted: r.nodes.total(func(c *serverstats.Counters) float64 {
+			return float64(c.Evictions.Count)
 		}) / MeasuredSeconds(r.cl),
 	}
 }

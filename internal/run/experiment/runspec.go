@@ -334,9 +334,9 @@ func (p *runSpec) run(
 	return out, nil
 }
 
-// values returns the quantities that thresholds need. Most come directly from m. Some
-// metrics are not tracked per time window; for those, the run is repeated with
-// measurement limited to the window.
+// values returns the quantities that thresholds need. Most come directly from m. For a
+// window on a metric that has neither a time series nor counters, the run is repeated
+// with measurement limited to the window.
 func (p *runSpec) values(ctx context.Context, seed uint64, m *collect.Run) ([]float64, error) {
 	values := make([]float64, len(p.quantities))
 	type window struct{ from, to sim.Time }
@@ -398,15 +398,21 @@ func (p *runSpec) measureWindow(ctx context.Context, seed uint64, from, to sim.T
 	return m, err
 }
 
-// measure simulates a run. Threshold windows must fall on bucket boundaries. If a
-// window depends on an event whose time is not known in advance, such as an election,
-// measure repeats the run with boundaries added at that time. The builder is nil if focus is.
+// A foresight holds the times of the windows that depend on an event whose time is not known in advance, such as an
+// election. An earlier run has revealed them.
+type foresight struct {
+	cuts    []sim.Time   // bucket boundaries, for time series
+	windows []sim.Window // for counters
+}
+
+// measure simulates a run. A run must know the times of the thresholds' windows when it starts, so measure repeats
+// one that did not. The builder is nil if focus is.
 func (p *runSpec) measure(
 	ctx context.Context, seed uint64, dumps []cluster.Dump, focus *Focus,
 ) (*collect.Run, *playback.Builder, error) {
-	var cuts []sim.Time
+	var known *foresight
 	for {
-		cl, workloadOf := p.assemble(seed, dumps, cuts)
+		cl, workloadOf := p.assemble(seed, dumps, known)
 		var builder *playback.Builder
 		if focus != nil {
 			builder = playback.Attach(cl, *focus)
@@ -419,8 +425,8 @@ func (p *runSpec) measure(
 		if err != nil { // the events so far help to explain the violation
 			return m, nil, err
 		}
-		cuts = m.MissingBoundaries(p.quantities)
-		if len(cuts) == 0 {
+		known = &foresight{m.MissingBoundaries(p.quantities), m.MissingWindows(p.quantities)}
+		if len(known.cuts)+len(known.windows) == 0 {
 			if p.checked != nil {
 				p.checked(cl.Coverage)
 			}
@@ -434,9 +440,9 @@ func (p *runSpec) collect(cl *cluster.Cluster, workloadOf []int) *collect.Run {
 	return collect.New(p.strategy.Name, cl, p.workloads, workloadOf, p.strategy.Settings.MonthlyCost)
 }
 
-// assemble builds the cluster for a run, with extra bucket boundaries at cuts. It also
-// returns the workload index of each client demand.
-func (p *runSpec) assemble(seed uint64, dumps []cluster.Dump, cuts []sim.Time) (cl *cluster.Cluster, workloadOf []int) {
+// assemble builds the cluster for a run. It also returns the workload index of each client demand. The foresight
+// may be nil.
+func (p *runSpec) assemble(seed uint64, dumps []cluster.Dump, f *foresight) (cl *cluster.Cluster, workloadOf []int) {
 	s := &p.strategy.Settings
 	c := cluster.Config{
 		Seed: seed, Topology: s.Cluster.Topology(), Node: s.Node.Config, Costs: p.costs, Network: s.Network,
@@ -454,7 +460,10 @@ func (p *runSpec) assemble(seed uint64, dumps []cluster.Dump, cuts []sim.Time) (
 	c.Node.ExtraData = s.Cluster.ExtraData
 	c.MemoryLimit = s.Node.MemoryLimit
 	c.Keys.Missing, c.Keys.ExpireAt = p.missingKeys(seed), p.expireAt(seed)
-	c.Cuts = append(collect.BucketBoundaries(&c, p.quantities), cuts...)
+	c.Cuts, c.Windows = collect.BucketBoundaries(&c, p.quantities), collect.Windows(&c, p.quantities)
+	if f != nil {
+		c.Cuts, c.Windows = append(c.Cuts, f.cuts...), append(c.Windows, f.windows...)
+	}
 	if peak, ok := s.PeakWindow(); ok {
 		c.Cuts = append(c.Cuts, sim.Time(peak.From), sim.Time(peak.To))
 	}

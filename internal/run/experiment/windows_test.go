@@ -91,9 +91,10 @@ delay = "1234us"
 do    = "failover"
 node  = "replica 1.0"
 [assertions]
-baseline = ["throughput %s > 0"]
+baseline = ["throughput %[1]s > 0", "misses %[1]s > 0"]
 `, test.window))
-		p, err := newRunSpec(s.Strategies[0], []result.Quantity{s.Assertions[0].Quantity}, workloads.NewCache())
+		wanted := []result.Quantity{s.Assertions[0].Quantity, s.Assertions[1].Quantity}
+		p, err := newRunSpec(s.Strategies[0], wanted, workloads.NewCache())
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -101,8 +102,12 @@ baseline = ["throughput %s > 0"]
 		if err := cl.Run(context.Background()); err != nil {
 			t.Fatal(err)
 		}
-		if cuts := p.collect(cl, of).MissingBoundaries(p.quantities); len(cuts) == 0 != test.once {
+		m := p.collect(cl, of)
+		if cuts := m.MissingBoundaries(p.quantities); len(cuts) == 0 != test.once {
 			t.Errorf("%s: missing bucket boundaries: %v", test.window, cuts)
+		}
+		if windows := m.MissingWindows(p.quantities); len(windows) == 0 != test.once {
+			t.Errorf("%s: missing counters: %v", test.window, windows)
 		}
 	}
 }
@@ -140,7 +145,8 @@ baseline = [%s]
 		return encoded.String()
 	}
 	without := outcome("")
-	with := outcome(`"p99 from 1234567us to lose > 0", "errors.count from fail to election-won > 0"`)
+	with := outcome(`"p99 from 1234567us to lose > 0", "errors.count from fail to election-won > 0",
+		"commands.count from 0s to 1234567us > 0", "node.utilization.max after fail for 1s > 0"`)
 	if with != without {
 		t.Errorf("%s\n\nwithout thresholds:\n%s", with, without)
 	}

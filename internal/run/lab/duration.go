@@ -5,7 +5,6 @@ import (
 	"slices"
 	"time"
 
-	"hotslot/internal/metric"
 	"hotslot/internal/patch"
 	"hotslot/internal/scenario"
 	"hotslot/internal/scenario/schema"
@@ -38,9 +37,9 @@ func (t *Trial) Operations() float64 {
 func operationsOf(s *scenario.Scenario) (sum float64) {
 	for i := range s.Strategies {
 		strategy := &s.Strategies[i]
-		passes := map[result.Window]bool{{}: true} // A window on a metric without a time series repeats the run.
+		passes := map[result.Window]bool{{}: true}
 		for _, l := range s.SLOOf(strategy.Name) {
-			if l.Quantity.Metric.Info().Span != metric.Series {
+			if l.Quantity.Metric.Info().RepeatsRun() {
 				passes[l.Quantity.Window] = true
 			}
 		}

@@ -127,7 +127,7 @@ func (t Trial) JudgedAfter(wait time.Duration) Trial {
 	for i := range t.Limits {
 		l := &t.Limits[i]
 		info := l.Quantity.Metric.Info()
-		// A window on any other metric takes a second run. The defaults among those describe the end of the run.
+		// The defaults on metrics without a time series describe the end of the run.
 		needsWindow := info.Span == metric.Series || !l.IsDefault && !l.Caps(metric.Overloaded, metric.MemoryNeeded)
 		if needsWindow && info.AcceptsWindow() && !l.Quantity.HasWindow() && !coversOutage(*l) {
 			*l = l.During(window)

@@ -54,10 +54,10 @@ func (r *resourceSampler) sample() {
 			s.memory = math.NaN()
 		}
 		if cpu := n.CPU(); cpu != nil {
-			s.machineCPU = cpu.Machine().CPUTime()
+			s.machineCPU = cpu.Machine().CPUTime(r.cl.Span.Window())
 		}
 		busyOut, busyIn := hosts.BusyTime(n.ID())
-		loadOut, loadIn := hosts.BaselineLoad(n.ID())
+		loadOut, loadIn := hosts.BaselineLoad(r.cl.Span.Window(), n.ID())
 		s.saved = [2]float64{float64(loadOut*window) - busyOut.Seconds(), float64(loadIn*window) - busyIn.Seconds()}
 		s.credit = hosts.CreditLeft(n.ID(), r.cl.Sched.Now()) * float64(r.cl.Config.Network.NodeBurst.Credit)
 	}
