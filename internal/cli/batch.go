@@ -108,7 +108,7 @@ func (b *batch) notes() io.Writer {
 // jobs returns how many runs of the i-th scenario may be in progress at once. It
 // reports an error if not even one fits in --max-memory.
 func (b *batch) jobs(i int) (int, exitStatus) {
-	jobs, err := fitJobs(b.budget, b.flags.jobs, b.scenarios[i])
+	jobs, err := b.maxJobs(b.files[i], b.flags.quiet, b.flags.jobs)(b.scenarios[i])
 	if err != nil {
 		b.warn("%s: %v", b.files[i], err)
 		return 0, exitInternal
@@ -155,7 +155,9 @@ func (b *batch) simulate(ctx context.Context, i int) (*result.Result, exitStatus
 	ended := b.reportStop(ctx, file)
 	switch {
 	case r != nil && r.Partial && len(r.Seeds) == 0:
-		b.warn("%s: interrupted before any seed had finished for all strategies", file)
+		if !isOutOfMemory(ctx) { // That error says it all.
+			b.warn("%s: interrupted before any seed had finished for all strategies", file)
+		}
 		if b.flags.format != junitFormat { // JUnit keeps the empty result so that CI shows an error
 			r = nil
 		}

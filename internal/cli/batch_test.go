@@ -14,6 +14,7 @@ import (
 	"hotslot/internal/run/experiment"
 	"hotslot/internal/run/lab"
 	"hotslot/internal/scenario"
+	"hotslot/internal/system/proclimit"
 	"hotslot/internal/testutil/tier"
 	"hotslot/result"
 	"hotslot/sim/checker"
@@ -320,6 +321,40 @@ func TestSomeStrategiesTooLarge(t *testing.T) {
 	}
 	contains(t, "results", got.out, "A tiny counter")
 	contains(t, "errors", got.err, "strategy monster, seed 1: the run is too large")
+}
+
+// hanging is a scenario in which about 3 million operations wait for a silent primary.
+const hanging = `
+duration   = "60s"
+seeds      = 1
+client     = { library = "lettuce" }
+workload.w = { kind = "keys", keys = "k:%d", count = 1000, rate = "150k/s" }
+event.loss = { at = "0s", do = "crash-host", node = "primary 0" }
+`
+
+// An outage that may not fit in memory gets a note and its chance, and ends with one error.
+func TestOutageExceedsMemory(t *testing.T) {
+	file := write(t, t.TempDir(), "hanging.toml", hanging)
+	contains(t, "check", call("check", file).out, "note: operations hang in the outage, so one run may need 1.8 GB")
+
+	command := process(t, "main", "run", file, "--max-memory", "80MB")
+	out, _ := command.CombinedOutput()
+	note, failure, _ := strings.Cut(strings.TrimSpace(string(out)), "\n")
+	contains(t, "note", note, "may need 1.8 GB of memory, but the limit is 80 MB")
+	contains(t, "error", failure, "stopped after exceeding 80 MB")
+	if status := command.ProcessState.ExitCode(); status != int(exitInternal) || strings.Contains(failure, "\n") {
+		t.Errorf("exit status %d, output:\n%s", status, out)
+	}
+}
+
+func TestOutageLimitsJobs(t *testing.T) {
+	s, err := scenario.Read(write(t, t.TempDir(), "hanging.toml", hanging), scenario.Options{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	if jobs, err := fitJobs(proclimit.Budget{Memory: 4e9}, 8, s); jobs != 2 || err != nil {
+		t.Errorf("got %d jobs, %v; want 2", jobs, err)
+	}
 }
 
 // Exceeding --max-time counts as an interrupt, and exceeding --max-memory as an

@@ -13,6 +13,7 @@ import (
 	"hotslot/internal/scenario"
 	"hotslot/internal/scenario/schema"
 	"hotslot/internal/system/proclimit"
+	"hotslot/internal/text"
 )
 
 // addBudget defines the flags that limit time and memory.
@@ -66,7 +67,33 @@ func (m *Main) enforceBudget(ctx context.Context, f flagSet) (_ context.Context,
 // fitJobs reduces the value of --jobs, which is 0 by default, to the number of runs
 // of s that fit in the budget at once. It returns an error if not even one fits.
 func fitJobs(b proclimit.Budget, jobs int, s *scenario.Scenario) (int, error) {
-	return b.Jobs(cmp.Or(jobs, runtime.GOMAXPROCS(0)), s.EstimateMemory())
+	return b.Jobs(cmp.Or(jobs, runtime.GOMAXPROCS(0)), s.EstimateMemory(), s.EstimatePeakMemory())
+}
+
+// maxJobs returns a function for [lab.Options.MaxJobs] that is like fitJobs. Unless quiet is set, it also warns,
+// once for each title, of an outage that needs much memory.
+func (m *Main) maxJobs(title string, quiet bool, jobs int) func(*scenario.Scenario) (int, error) {
+	return func(s *scenario.Scenario) (int, error) {
+		n, err := fitJobs(m.budget, jobs, s)
+		note := s.OutageNote(m.budget.Memory)
+		if note == "" || err != nil || quiet {
+			return n, err
+		}
+		_, isRepeat := m.outageNotes.LoadOrStore(title, note)
+		if !isRepeat {
+			fmt.Fprintf(m.Stderr, "%s: note: %s\n", text.Key(title), note)
+		}
+		return n, nil
+	}
+}
+
+// maxSearchJobs is like maxJobs, but lets a trial that does not fit run alone, since the search has begun by then.
+func (m *Main) maxSearchJobs(title string, quiet bool, jobs int) func(*scenario.Scenario) (int, error) {
+	fit := m.maxJobs(title, quiet, jobs)
+	return func(s *scenario.Scenario) (int, error) {
+		n, _ := fit(s)
+		return max(1, n), nil
+	}
 }
 
 // reportStop returns the exit status for work that ctx cut short. If the cause was
@@ -80,10 +107,16 @@ func (m *Main) reportStop(ctx context.Context, subject string) exitStatus {
 
 // statusForStop returns the exit status for work that ctx cut short.
 func statusForStop(ctx context.Context) exitStatus {
-	if exceeded, ok := errors.AsType[*proclimit.ExceededError](context.Cause(ctx)); ok && exceeded.OutOfMemory {
+	if isOutOfMemory(ctx) {
 		return exitInternal
 	}
 	return exitInterrupted
+}
+
+// isOutOfMemory reports whether --max-memory has canceled ctx.
+func isOutOfMemory(ctx context.Context) bool {
+	exceeded, ok := errors.AsType[*proclimit.ExceededError](context.Cause(ctx))
+	return ok && exceeded.OutOfMemory
 }
 
 // await returns the result of work that may not heed ctx, such as loading a scenario. If work is still running a

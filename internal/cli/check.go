@@ -44,7 +44,7 @@ func (m *Main) check(ctx context.Context, files []string, options scenario.Optio
 			}
 			fmt.Fprintf(&valid, "%s: valid: %s, %s\n", files[i], text.Plural(len(s.Strategies), "strategy"), seeds)
 			writeRecordings(&valid, s)
-			writeNotes(&valid, s)
+			writeNotes(&valid, s, m.budget.Memory)
 			for _, a := range s.Strategies[s.Baseline()].Settings.Applications {
 				writeWorkloadsOf(&valid, a)
 			}
@@ -56,9 +56,13 @@ func (m *Main) check(ctx context.Context, files []string, options scenario.Optio
 	return status
 }
 
-// writeNotes lists the parts of s that are valid but probably unintended.
-func writeNotes(b *strings.Builder, s *scenario.Scenario) {
-	for _, note := range s.Notes() {
+// writeNotes lists the parts of s that are valid but probably unintended, or that need much of the memory limit.
+func writeNotes(b *strings.Builder, s *scenario.Scenario, memory int64) {
+	notes := s.Notes()
+	if note := s.OutageNote(memory); note != "" {
+		notes = append(notes, note)
+	}
+	for _, note := range notes {
 		fmt.Fprintf(b, "  note: %s\n", text.Key(note))
 	}
 }

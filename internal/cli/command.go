@@ -8,6 +8,7 @@ import (
 	"io"
 	"path/filepath"
 	"strings"
+	"sync"
 
 	"hotslot/internal/run/lab"
 	"hotslot/internal/system/proclimit"
@@ -48,6 +49,8 @@ type Main struct {
 
 	hidden map[string]string // arguments that may hold a password, by their stand-ins
 	budget proclimit.Budget  // set by --max-time and --max-memory
+
+	outageNotes *sync.Map // that have been printed, by title; see maxJobs
 }
 
 // interruptible returns a context that the first interrupt signal cancels.
@@ -66,6 +69,7 @@ func (m *Main) interruptible(ctx context.Context) context.Context {
 func (m *Main) Run(ctx context.Context, args []string) int {
 	filtered := *m
 	filtered.Stderr, filtered.terminal = text.DefusingWriter(redactingWriter{m.Stderr}), m.Stderr
+	filtered.outageNotes = new(sync.Map)
 	m = &filtered
 	args = m.hidePasswords(args)
 

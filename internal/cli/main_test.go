@@ -143,10 +143,7 @@ func renderWithoutPixels(charts []*plots.Chart) (files []plots.File, err error) 
 // withFakeClock runs test on a clock that advances only while every goroutine waits, so that no timer depends on
 // the speed of the machine.
 func withFakeClock(t *testing.T, test func(*testing.T)) {
-	synctest.Test(t, func(t *testing.T) {
-		test(t)
-		time.Sleep(time.Minute) // The goroutine that polls the memory ends at its next tick.
-	})
+	synctest.Test(t, test)
 }
 
 // decode returns the value that a command has printed as JSON.

@@ -11,7 +11,6 @@ import (
 
 	"hotslot/internal/run/experiment"
 	"hotslot/internal/run/lab"
-	"hotslot/internal/scenario"
 	"hotslot/internal/text"
 )
 
@@ -44,7 +43,7 @@ func (m *Main) labOptions(title string, quiet bool, o experiment.Options) lab.Op
 	return lab.Options{
 		Options:  o,
 		Simulate: m.Simulate,
-		MaxJobs:  func(s *scenario.Scenario) (int, error) { return fitJobs(m.budget, o.Jobs, s) },
+		MaxJobs:  m.maxJobs(title, quiet, o.Jobs),
 	}
 }
 

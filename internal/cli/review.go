@@ -185,6 +185,7 @@ func (m *Main) review(ctx context.Context, file string, f *reviewFlags) error {
 	if err != nil {
 		return m.fail(err)
 	}
+	f.MaxJobs = m.maxSearchJobs(file, f.quiet, f.Jobs)
 	start := time.Now()
 	progress := log.New(m.Stderr, text.Key(file)+": ", 0)
 	if f.quiet {

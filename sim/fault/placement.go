@@ -131,6 +131,27 @@ func (m *Map) HostsAt(selectors []Selector) (ids []int) {
 	return ids
 }
 
+// CountPrimaries returns how many of the initial primaries the selectors match. It needs only the shape of the
+// system, and so counts one primary for each selector that depends on the state of a run.
+func (m *Map) CountPrimaries(selectors []Selector) (n int) {
+	var fixed []Selector
+	for _, p := range selectors {
+		switch p.Kind {
+		case AtPrimaryOfSlot, AtBusiest:
+			n++
+		case AtReplicaOfSlot:
+		default:
+			fixed = append(fixed, p)
+		}
+	}
+	for id := range m.Shape.Primaries {
+		if slices.ContainsFunc(fixed, func(p Selector) bool { return m.matches(p, id) }) {
+			n++
+		}
+	}
+	return min(n, m.Shape.Primaries)
+}
+
 // matches reports whether p currently selects the node or Sentinel id.
 func (m *Map) matches(p Selector, id int) bool {
 	switch p.Kind {

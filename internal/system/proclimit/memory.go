@@ -31,12 +31,21 @@ func lowerLimit(a, b int64) int64 {
 	return min(a, b)
 }
 
-// memoryInUse returns the bytes that the runtime currently holds from the
-// operating system.
-func memoryInUse() int64 {
-	samples := []metrics.Sample{{Name: "/memory/classes/total:bytes"}, {Name: "/memory/classes/heap/released:bytes"}}
+// memoryUse returns the bytes that the runtime currently holds from the operating system, and the part of them that
+// the latest garbage collection has shown to be needed.
+func memoryUse() (inUse, needed int64) {
+	samples := []metrics.Sample{
+		{Name: "/memory/classes/total:bytes"},
+		{Name: "/memory/classes/heap/released:bytes"},
+		{Name: "/memory/classes/heap/free:bytes"},
+		{Name: "/memory/classes/heap/objects:bytes"},
+		{Name: "/gc/heap/live:bytes"},
+	}
 	metrics.Read(samples)
-	return int64(samples[0].Value.Uint64() - samples[1].Value.Uint64())
+	read := func(i int) int64 { return int64(samples[i].Value.Uint64()) }
+	total, released, free, objects, live := read(0), read(1), read(2), read(3), read(4)
+	inUse = total - released
+	return inUse, inUse - free - objects + live
 }
 
 // ulimitMemory returns the bytes that the process can safely use under ulimit -v

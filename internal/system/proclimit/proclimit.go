@@ -7,6 +7,7 @@ import (
 	"context"
 	"fmt"
 	"runtime/debug"
+	"sync"
 	"time"
 
 	"hotslot/internal/text"
@@ -34,7 +35,7 @@ type ExceededError struct {
 func (e *ExceededError) Error() string {
 	if e.OutOfMemory {
 		return fmt.Sprintf("stopped after exceeding %s of memory (--max-memory). "+
-			"Use fewer --jobs or a shorter duration, or raise the limit", text.Bytes.Short(float64(e.Budget.Memory)))
+			"Lower the rates, the duration or --jobs, or raise the limit", text.Bytes.Short(float64(e.Budget.Memory)))
 	}
 	return fmt.Sprintf("stopped after %v (--max-time)", e.Budget.Time)
 }
@@ -52,32 +53,50 @@ func (b Budget) Enforce(parent context.Context) (ctx context.Context, stop func(
 	}
 	ctx, cancel := context.WithCancelCause(parent)
 	previous := debug.SetMemoryLimit(-1)
+	var watcher sync.WaitGroup
 	if b.Memory > 0 {
-		debug.SetMemoryLimit(b.Memory - b.Memory/10) // collect harder before giving up
-		go func() {
-			for tick := time.Tick(pollInterval); ctx.Err() == nil; <-tick {
-				if memoryInUse() > b.Memory {
-					cancel(&ExceededError{Budget: b, OutOfMemory: true})
-				}
-			}
-		}()
+		b.setSoftLimit()
+		watcher.Go(func() { b.watchMemory(ctx, cancel) })
 	}
 	return ctx, func() {
 		cancel(nil)
+		watcher.Wait()
 		stopTimer()
 		debug.SetMemoryLimit(previous)
 	}
 }
 
-// Jobs returns how many runs of bytesPerRun each fit in the budget at once, up to
-// wanted. It returns an error if not even one run fits.
-func (b Budget) Jobs(wanted int, bytesPerRun int64) (int, error) {
-	if b.Memory == 0 || bytesPerRun == 0 {
+// watchMemory cancels ctx when the process exceeds b.Memory. It returns when ctx is done.
+func (b Budget) watchMemory(ctx context.Context, cancel context.CancelCauseFunc) {
+	for tick := time.Tick(pollInterval); ; {
+		if inUse, _ := memoryUse(); inUse > b.Memory {
+			cancel(&ExceededError{Budget: b, OutOfMemory: true})
+		}
+		select {
+		case <-ctx.Done():
+			return
+		case <-tick:
+			b.setSoftLimit()
+		}
+	}
+}
+
+// setSoftLimit makes the runtime collect harder near b.Memory, so that garbage does not end a command. The soft
+// limit stays above what the process needs, because the collector would otherwise run without a pause.
+func (b Budget) setSoftLimit() {
+	_, needed := memoryUse()
+	debug.SetMemoryLimit(max(b.Memory-b.Memory/10, needed+needed/20))
+}
+
+// Jobs returns how many runs fit in the budget at once, from 1 up to wanted. Each is certain to need the bytes in
+// least, and may need those in most. Jobs returns an error if not even the former fit.
+func (b Budget) Jobs(wanted int, least, most int64) (int, error) {
+	if b.Memory == 0 || most == 0 {
 		return wanted, nil
 	}
-	if bytesPerRun > b.Memory {
+	if least > b.Memory {
 		return 0, fmt.Errorf("one run needs about %s of memory, but the limit is %s (--max-memory)",
-			text.Bytes.Short(float64(bytesPerRun)), text.Bytes.Short(float64(b.Memory)))
+			text.Bytes.Short(float64(least)), text.Bytes.Short(float64(b.Memory)))
 	}
-	return int(min(int64(wanted), b.Memory/bytesPerRun)), nil
+	return int(min(int64(wanted), max(1, b.Memory/most))), nil
 }

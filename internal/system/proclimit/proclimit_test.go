@@ -3,6 +3,7 @@ package proclimit
 import (
 	"context"
 	"errors"
+	"runtime"
 	"runtime/debug"
 	"testing"
 	"time"
@@ -24,12 +25,28 @@ func TestEnforce(t *testing.T) {
 	}
 }
 
+// With a soft limit below the live heap, the collector would run without a pause.
+func TestSoftLimitLeavesRoom(t *testing.T) {
+	live := make([]byte, 200<<20)
+	debug.FreeOSMemory()
+	inUse, _ := memoryUse()
+	_, stop := Budget{Memory: inUse + inUse/25}.Enforce(t.Context())
+	defer stop()
+	if soft := debug.SetMemoryLimit(-1); soft <= inUse {
+		t.Errorf("the soft limit is %d bytes, with %d in use", soft, inUse)
+	}
+	runtime.KeepAlive(live)
+}
+
 func TestJobs(t *testing.T) {
 	for _, tt := range []struct {
-		memory, perRun int64
-		want           int // 0 means an error
-	}{{0, 100, 8}, {100, 0, 8}, {1000, 100, 8}, {350, 100, 3}, {99, 100, 0}} {
-		got, err := Budget{Memory: tt.memory}.Jobs(8, tt.perRun)
+		memory, least, most int64
+		want                int // 0 means an error
+	}{
+		{0, 100, 100, 8}, {100, 0, 0, 8}, {1000, 100, 100, 8}, {350, 100, 100, 3}, {99, 100, 100, 0},
+		{1000, 100, 400, 2}, {1000, 100, 5000, 1},
+	} {
+		got, err := Budget{Memory: tt.memory}.Jobs(8, tt.least, tt.most)
 		if got != tt.want || (err != nil) != (tt.want == 0) {
 			t.Errorf("%+v: got %d, %v", tt, got, err)
 		}
