@@ -134,7 +134,8 @@ fuzz: ## Run each fuzz target for FUZZTIME
 	.ci/fuzz $(FUZZTIME)
 
 bench: ## Run the simulator's benchmarks
-	go test -pgo=$(PGO) -run=- -bench=. -benchtime=3x ./cmd/simulate
+	go test -pgo=$(PGO) -run=- -bench=. -skip=Production -benchtime=3x ./cmd/simulate
+	go test -pgo=$(PGO) -run=- -bench=Production -benchtime=1x ./cmd/simulate
 	go test -run=- -bench=. -benchtime=1x ./internal/search/gate
 
 pgo: ## Record a new profile for profile-guided optimization

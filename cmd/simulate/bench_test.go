@@ -3,6 +3,7 @@
 package main
 
 import (
+	"log"
 	"math"
 	"os"
 	"os/exec"
@@ -63,6 +64,12 @@ func BenchmarkScale(b *testing.B) {
 
 func TestMain(m *testing.M) {
 	proclimit.TuneRuntime()
+	if file := os.Getenv(childScenario); file != "" {
+		if err := runChild(file, os.Args[1:]); err != nil {
+			log.Fatal(err)
+		}
+		return
+	}
 	m.Run()
 }
 

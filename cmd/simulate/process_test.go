@@ -1,0 +1,99 @@
+//go:build unix
+
+package main
+
+import (
+	"context"
+	"fmt"
+	"math"
+	"os"
+	"os/exec"
+	"path"
+	"strings"
+	"testing"
+
+	"hotslot/internal/run/experiment"
+	"hotslot/internal/scenario"
+)
+
+// These benchmarks run each iteration in a process of its own, so that its memory can be measured. They report the
+// lowest of each of:
+//
+//   - cpu-s: the CPU time of the process, including loading the scenario.
+//   - peak-MB: its largest resident set. This is reported only on Linux.
+
+// BenchmarkProduction runs three common questions at the size and load of a large cluster.
+func BenchmarkProduction(b *testing.B) {
+	for _, name := range []string{"hot-key", "failover", "reshard"} {
+		b.Run(name, func(b *testing.B) { measureProcess(b, "production-"+name) })
+	}
+}
+
+// BenchmarkKeyCount runs a few operations on many keys, and the same on a million. It also reports the cost of the
+// former as multiples of the latter, x-time and x-memory, which should be at most 2.
+func BenchmarkKeyCount(b *testing.B) {
+	for _, test := range []struct{ name, workload string }{{"10-million", "sessions"}, {"25-million", "other"}} {
+		var small processCost
+		b.Run(test.name+"/reduced-to-1-million", func(b *testing.B) {
+			small = measureProcess(b, "keys-"+test.name, "workload."+test.workload+".count=1000000")
+		})
+		b.Run(test.name+"/all", func(b *testing.B) {
+			large := measureProcess(b, "keys-"+test.name)
+			if small.seconds > 0 {
+				b.ReportMetric(large.seconds/small.seconds, "x-time")
+			}
+			if small.megabytes > 0 {
+				b.ReportMetric(large.megabytes/small.megabytes, "x-memory")
+			}
+		})
+	}
+}
+
+// A processCost holds the CPU time and the peak memory of a process. The memory is 0 if it is unknown.
+type processCost struct{ seconds, megabytes float64 }
+
+// childScenario is the environment variable that makes the test binary call runChild with the file that it names.
+const childScenario = "HOTSLOT_BENCH_SCENARIO"
+
+// measureProcess runs a benchmark scenario with the given overrides, and reports and returns its lowest cost.
+func measureProcess(b *testing.B, name string, set ...string) processCost {
+	self, err := os.Executable()
+	if err != nil {
+		b.Fatal(err)
+	}
+	best := processCost{math.Inf(1), math.Inf(1)}
+	for b.Loop() {
+		cmd := exec.CommandContext(b.Context(), self, set...)
+		cmd.Env = append(os.Environ(), childScenario+"="+path.Join("../../testdata/scenarios/bench", name+".toml"))
+		cmd.Stderr = os.Stderr
+		out, err := cmd.Output()
+		if err != nil {
+			b.Fatal(err)
+		}
+		var kibibytes float64
+		_, peak, _ := strings.Cut(string(out), "VmHWM:")
+		fmt.Sscan(peak, &kibibytes) // stays 0 without /proc
+		best.seconds = min(best.seconds, (cmd.ProcessState.UserTime() + cmd.ProcessState.SystemTime()).Seconds())
+		best.megabytes = min(best.megabytes, kibibytes*1024/1e6)
+	}
+	b.ReportMetric(best.seconds, "cpu-s")
+	if best.megabytes > 0 {
+		b.ReportMetric(best.megabytes, "peak-MB")
+	}
+	return best
+}
+
+// runChild runs a scenario and prints the status of the process, which has its peak memory. The peak that getrusage
+// returns would include the memory of the parent.
+func runChild(file string, set []string) error {
+	s, err := scenario.Read(file, scenario.Options{Set: set})
+	if err != nil {
+		return err
+	}
+	if _, err := experiment.Run(context.Background(), s, experiment.Options{Jobs: 1}); err != nil {
+		return err
+	}
+	status, _ := os.ReadFile("/proc/self/status") // exists only on Linux
+	_, err = os.Stdout.Write(status)
+	return err
+}
