@@ -58,6 +58,7 @@ var buildFlags = []string{
 	// These packages of the simulator do little for each request.
 	"-gcflags=./sim/cluster=-l", "-gcflags=./sim/fault=-l", "-gcflags=./sim/gossip=-l", "-gcflags=./sim/migration=-l",
 	"-gcflags=./sim/operator=-l", "-gcflags=./sim/resp=-l", "-gcflags=./sim/sentinel=-l", "-gcflags=./sim/versions=-l",
+	"-gcflags=./sim/checker=-l", "-gcflags=./sim/pubsub=-l", "-gcflags=./sim/queue=-l",
 }
 
 // ErrNoToolchain is returned if the engine must be built but Go is not installed.
