@@ -19,7 +19,8 @@ import (
 // bytesPerHangingOperation was measured as 300 to 800, depending on the client; see dev/performance.md.
 const bytesPerHangingOperation = 600
 
-// EstimatePeakMemory is like [Scenario.EstimateMemory], but includes the operations that hang in an outage.
+// EstimatePeakMemory is like [Scenario.EstimateMemory], but includes what a run needs only at times: the operations
+// that hang in an outage, and the tables from which it computes the state of its keys.
 func (s *Scenario) EstimatePeakMemory() int64 {
 	hanging, others := s.largestRun()
 	return int64(hanging + others)
@@ -47,8 +48,8 @@ func (s *Scenario) largestRun() (hanging, others float64) {
 	for i := range s.Strategies {
 		settings := &s.Strategies[i].Settings
 		m, h := settings.estimateMemory(), float64(bytesPerHangingOperation*settings.hangingOperations())
-		if h+m.sum() > hanging+others {
-			hanging, others = h, m.sum()
+		if rest := m.sum() + m.keyTables; h+rest > hanging+others {
+			hanging, others = h, rest
 		}
 	}
 	return hanging, others

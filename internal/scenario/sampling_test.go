@@ -126,3 +126,15 @@ func TestVariantsChooseTheirKeys(t *testing.T) {
 		}
 	}
 }
+
+// With a TTL and a memory limit, ten million keys were measured at 920 MB. That decides how many runs go in parallel.
+func TestPeakMemoryOfAllKeys(t *testing.T) {
+	set := []string{"node.maxmemory=8GB", "workload.w.ttl=1m", "workload.w.mix={setex=1}"}
+	s, err := Parse("f", []byte(tenMillionKeys), Options{Set: set})
+	if err != nil {
+		t.Fatal(err)
+	}
+	if got := s.EstimatePeakMemory(); got < 800e6 || got > 1100e6 {
+		t.Errorf("got %d bytes, want about 920 MB", got)
+	}
+}

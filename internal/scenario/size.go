@@ -141,6 +141,8 @@ type memoryEstimate struct {
 	keys   float64
 	queues float64 // operations and writes that queue up during the run
 	jobs   float64 // jobs that wait in job queues
+
+	keyTables float64 // what memory limits and TTLs can add to keys; not part of the sum
 }
 
 func (m *memoryEstimate) sum() float64 { return m.nodes + m.conns + m.keys + m.queues + m.jobs }
@@ -171,6 +173,9 @@ func (s *Settings) estimateMemory() (m memoryEstimate) {
 	for i := range s.Workloads {
 		w := &s.Workloads[i]
 		m.keys += float64(40*w.StoredKeys()) + float64(w.subscriberBytes(s))
+		if s.Node.Maxmemory > 0 || w.HasTTL() || s.Origin.Enabled() {
+			m.keyTables += float64(55 * w.StoredKeys())
+		}
 		m.jobs += float64(bytesPerJob * s.waitingJobs(i))
 		rate := s.meanRate(w)
 		if w.Workers > 0 && w.ThinkTime.Mean() > 0 {
