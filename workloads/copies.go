@@ -37,6 +37,13 @@ func (s *Spec) usesAllCopies(command wire.Command) bool {
 // shards. It applies to workloads with a key pattern or a key list.
 func (s Spec) StoredKeys() int { return s.copies().total(product(s.count(), max(1, len(s.Fields)))) }
 
+// SampleWeight returns the number of keys that each simulated key stands for on average, which is 1 without a sample.
+func (s Spec) SampleWeight() float64 {
+	simulated := s.StoredKeys()
+	s.Sample = 0
+	return float64(s.StoredKeys()) / float64(simulated)
+}
+
 // total returns the number of keys including copies, saturating at math.MaxInt.
 func (c copies) total(keys int) int {
 	copied := min(keys, c.copiedKeys)

@@ -54,7 +54,7 @@ func (s *Spec) EachUnsampled(yield func(keys, share float64)) {
 		rank += b.keys
 	}
 	for _, b := range unsampled {
-		yield(b.keys/sample, b.share/b.keys/coldest)
+		yield((s.SampleWeight()-1)*b.keys/(rank-sample), b.share/b.keys/coldest)
 	}
 }
 

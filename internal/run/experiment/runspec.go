@@ -172,7 +172,7 @@ func (p *runSpec) addKeys(w *workloads.Workload, spec *workloads.Spec) {
 	d.Count += keys.Len()
 	if spec.Sample > 0 {
 		d.Samples = append(d.Samples,
-			keyspace.Sample{First: first, End: wire.Key(d.Count), Weight: float64(spec.Count) / float64(spec.Sample)})
+			keyspace.Sample{First: first, End: wire.Key(d.Count), Weight: spec.SampleWeight()})
 	}
 	name := wire.KeyNameBytes(keys.NameBytes)
 	d.Slots = append(d.Slots, keys.Slots...)
