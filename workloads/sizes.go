@@ -26,6 +26,22 @@ func (s SizeShare) weight() float64 {
 	return s.Weight
 }
 
+// SizeVariance returns the variance of the sizes of the values, relative to the square of their mean. It takes each
+// range of sizes for its upper end.
+func (s *Spec) SizeVariance() float64 {
+	var weights, sum, squares float64
+	for _, share := range s.ValueSizes {
+		size := float64(share.maxBytes())
+		weights += share.weight()
+		sum += float64(share.weight() * size)
+		squares += float64(share.weight() * size * size)
+	}
+	if sum == 0 {
+		return 0
+	}
+	return squares*weights/(sum*sum) - 1
+}
+
 // TypicalSizes returns a representative sample of the sizes of the stored values, in bytes.
 // Each is equally likely.
 func (s Spec) TypicalSizes() []int64 {

@@ -127,7 +127,9 @@ func (c *branchCheck) run(ctx context.Context, head *checkout.Tree, patterns []s
 	}
 	var deleted []string
 	pairs, err := await(ctx, 0, func() (pairs []checkout.Pair, _ error) {
-		pairs, deleted = change.Load(c.flags.Options)
+		options := c.flags.Options
+		options.MaxMemory = c.statedMemory
+		pairs, deleted = change.Load(options)
 		return pairs, nil
 	})
 	if err != nil {

@@ -784,7 +784,8 @@ var (
 	RefusedRate = define(Info{
 		Name: "refused.rate", Label: "refused operations",
 		Topic: AboutCaching, Unit: Share, Span: Counted, Selectors: byWorkload,
-		Description: "share of operations that clients refuse because of reject_locally",
+		Description:  "share of operations that clients refuse because of reject_locally",
+		NeedsAllKeys: true,
 	})
 	CoalescedCount = define(Info{
 		Name: "coalesced.count", Label: "reads that shared the result of an identical read in flight",

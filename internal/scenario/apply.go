@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"slices"
 
-	"hotslot/internal/metric"
 	"hotslot/internal/patch"
 )
 
@@ -20,9 +19,8 @@ type Variant struct {
 	Name  string      // of the resulting strategy; by default Base
 	Patch patch.Patch // further settings of that strategy, which take precedence over the command line
 
-	// Judged holds metrics that the caller will judge, besides those in the file's thresholds. They help to decide
-	// whether a sample of the keys will do.
-	Judged []metric.ID
+	// PrefersAllKeys says that the caller will look at individual keys, so they are sampled only if they do not fit.
+	PrefersAllKeys bool
 
 	Abridgment
 }

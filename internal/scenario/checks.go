@@ -39,6 +39,9 @@ func (b *binder) check(tree *value, s *Settings) {
 	}
 	b.checkOrigin(tree.find("origin"), s)
 	s.SampleAbove(workloads.SampleKeys) // see [loader.chooseKeys]
+	if !b.needsAllKeys {
+		s.sampleApplications()
+	}
 	for i := range s.Workloads {
 		if w := &s.Workloads[i]; b.needsAllKeys && !w.TTL.IsZero() {
 			w.Prefill = new(w.PrefillRatio())

@@ -7,9 +7,11 @@ import (
 	"strings"
 
 	"hotslot/internal/metric"
+	"hotslot/internal/scenario/application"
 	"hotslot/internal/scenario/threshold"
 	"hotslot/internal/text"
 	"hotslot/sim/fault"
+	"hotslot/sim/slots"
 )
 
 // This file decides which keys a run simulates one by one.
@@ -20,7 +22,7 @@ import (
 // The loader therefore samples first, so that no key space is too large, and then gives back all keys to those whose
 // sample would change the result, as far as they fit.
 
-// maxRestoredKeys is the most keys that a run simulates in place of samples. They take 2 to 5 GB.
+// maxRestoredKeys is the largest key space that a run simulates in place of its sample. It takes 2 to 5 GB.
 const maxRestoredKeys = 50_000_000
 
 // keyGroups divides the workloads into groups that share their keys.
@@ -57,51 +59,49 @@ func setSample(group []*Workload, size int) {
 
 // chooseKeys replaces the samples of every strategy with all keys where the results depend on them.
 func (l *loader) chooseKeys() {
-	v := &l.scenario.input.variant
-	judged := slices.Concat(v.Judged, metricsOf(l.scenario.Assertions), metricsOf(l.scenario.SLO))
-	wantsAll := v.AllKeys || slices.ContainsFunc(judged, func(m metric.ID) bool { return m.Info().NeedsAllKeys })
-	for i := range l.scenario.Strategies {
-		s := &l.scenario.Strategies[i].Settings
-		s.restoreKeys(wantsAll)
-		if !v.AllKeys {
-			s.sampleApplications()
-		}
+	s := l.scenario
+	v, room := &s.input.variant, float64(maxRunBytes)
+	if limit := s.input.options.MaxMemory; limit > 0 {
+		room = min(room, float64(limit))
+	}
+	wantsAll := v.AllKeys || v.PrefersAllKeys || NeedsAllKeys(slices.Concat(s.Assertions, s.SLO))
+	for i := range s.Strategies {
+		s.Strategies[i].Settings.restoreKeys(wantsAll, room)
 	}
 }
 
-func metricsOf(all []threshold.Threshold) (ids []metric.ID) {
-	for _, t := range all {
-		ids = append(ids, t.Quantity.Metric)
-		if t.Reference != nil {
-			ids = append(ids, t.Reference.Quantity.Metric)
-		}
-	}
-	return ids
+// NeedsAllKeys reports whether one of the thresholds is about individual keys, so that a sample of them will not do.
+func NeedsAllKeys(all []threshold.Threshold) bool {
+	return slices.ContainsFunc(all, func(t threshold.Threshold) bool {
+		return t.Quantity.Metric.Info().NeedsAllKeys ||
+			t.Reference != nil && t.Reference.Quantity.Metric.Info().NeedsAllKeys
+	})
 }
 
-// restoreKeys ends the sampling of the key spaces that need all of their keys, smallest first, as far as they fit. If
-// wantsAll is true, every key space needs them.
-func (s *Settings) restoreKeys(wantsAll bool) {
-	groups := slices.DeleteFunc(s.keyGroups(), func(g []*Workload) bool { return g[0].Sample == 0 })
+// restoreKeys ends the sampling of the key spaces that need all of their keys, smallest first, as far as the run fits
+// in the given bytes. If wantsAll is true, every key space needs them.
+func (s *Settings) restoreKeys(wantsAll bool, room float64) {
+	groups := slices.DeleteFunc(s.keyGroups(), func(g []*Workload) bool {
+		isRecorded := s.ApplicationOf(g[0].Name) != nil && g[0].Sample <= application.SampleKeys
+		return g[0].Sample == 0 || isRecorded // see [Settings.sampleApplications]
+	})
 	if len(groups) == 0 {
 		return
 	}
-	wantsAll = wantsAll || s.mayEvict() // A sample keeps fewer of the popular keys.
+	wantsAll = wantsAll || s.evictsUnevenly()
 	slices.SortFunc(groups, func(a, b []*Workload) int {
 		return cmp.Or(cmp.Compare(countOf(*a[0]), countOf(*b[0])), strings.Compare(a[0].KeyPattern, b[0].KeyPattern))
 	})
-	room := maxRestoredKeys
 	for _, group := range groups {
 		// Even a few more hits would take much of the load off an origin.
 		drifts := s.sampleDrifts(group) || s.Origin.Enabled()
-		hasOtherLoad := slices.ContainsFunc(group, func(w *Workload) bool { return w.Resizes() || w.ScramblesKeys() })
-		if !wantsAll && !drifts && !hasOtherLoad {
+		if !wantsAll && !drifts && !slices.ContainsFunc(group, s.sampleChangesLoad) {
 			continue
 		}
-		sample, keys := group[0].Sample, countOf(*group[0])
+		w, sample := group[0], group[0].Sample
 		setSample(group, 0)
-		if m := s.estimateMemory(); keys <= room && m.sum() <= maxRunBytes {
-			room -= keys
+		m := s.estimateMemory()
+		if w.Count <= maxRestoredKeys/max(1, len(w.Fields)) && m.sum()+m.keyTables <= room {
 			continue
 		}
 		for _, w := range group {
@@ -110,18 +110,48 @@ func (s *Settings) restoreKeys(wantsAll bool) {
 	}
 }
 
-// mayEvict reports whether the data can grow large enough for a node to evict keys.
-func (s *Settings) mayEvict() bool {
-	const nearlyFull = 0.9 // leaves room for hash tables, buffers and uneven primaries
+// sampleChangesLoad reports whether a sample of the keys of w gives the nodes other work or data, even if the right
+// keys exist.
+func (s *Settings) sampleChangesLoad(w *Workload) bool {
+	const maxError = 0.01 // standard error of a primary's memory, due to the sizes of its values
+	perPrimary := float64(w.StoredKeys()) / float64(s.Cluster.Primaries)
+	isLumpy := w.SizeVariance() > maxError*maxError*perPrimary
+	dependsOnRatePerKey := w.Resizes() || w.RejectLocally || w.Polls()
+	return isLumpy || dependsOnRatePerKey || w.ScramblesKeys()
+}
+
+// evictsUnevenly reports whether a primary may have to choose which keys to evict, among keys that are not all alike.
+// A sample then keeps fewer of the popular ones than it should.
+func (s *Settings) evictsUnevenly() bool {
+	const nearlyFull = 0.9 // leaves room for hash tables, buffers and uneven slots
 	if s.Node.Maxmemory == 0 || !s.CanEvict() {
 		return false
 	}
 	data := s.Data()
-	bytes := data.Extra
+	fullest := data.Extra / float64(s.Cluster.Primaries)
 	for _, k := range data.Keyspaces {
-		bytes += k.Bytes
+		fullest += k.Bytes / float64(min(s.Cluster.Primaries, s.Workload(k.Workload).maxSlots()))
 	}
-	return bytes > nearlyFull*data.Limit
+	areAlike := len(data.Keyspaces) == 1 && !slices.ContainsFunc(s.Workloads, func(w Workload) bool {
+		return !slices.Contains([]string{"", "uniform"}, w.Popularity.Kind) || w.WritePopularity != nil ||
+			w.TagWeights != nil
+	})
+	return fullest > nearlyFull*float64(s.Node.Maxmemory) && !areAlike
+}
+
+// maxSlots returns the most slots that the hash tags of w let its keys use. A nil w may use all.
+func (w *Workload) maxSlots() int {
+	if w == nil {
+		return slots.Count
+	}
+	tag, isTagged := slots.Tag(w.KeyPattern)
+	switch verbs := patternVerbs(tag); {
+	case !isTagged || strings.Contains(verbs, "d"):
+		return slots.Count
+	case verbs == "":
+		return 1
+	}
+	return max(1, w.Tags.Count) * max(1, len(w.Fields))
 }
 
 // sampleDrifts reports whether many more or fewer reads would find their key in the sample of group than among all
@@ -141,13 +171,24 @@ func (s *Settings) sampleDrifts(group []*Workload) bool {
 		inClients = max(inClients, buffered, float64(s.CacheOf(w).Entries+s.Proxy.Cache.Entries))
 	}
 	traffic, sample := s.trafficOf(group...), float64(group[0].StoredKeys())
-	missing, refilled := 1-s.KeySet(group).Stated, min(1, traffic.creates*seconds/sample)
-	if s.KeySet(group).Settles { // The writes from before the run have filled the sample already.
-		missing, refilled = s.missingWhenSettled(group), 1
+	set := s.KeySet(group)
+	var refilledBefore, missing float64
+	if set.Settles { // The writes from before the run have filled the sample already.
+		refilledBefore = s.missingWhenSettled(group)
+	} else {
+		missing = 1 - set.Stated
 	}
-	harsher := expired + float64(missing*refilled)
+	if slices.ContainsFunc(s.Events, s.erasesData) {
+		missing = 1
+	}
+	harsher := expired + refilledBefore + float64(missing*min(1, traffic.creates*seconds/sample))
 	kinder := (float64(traffic.deletes*seconds) + inClients) / sample
 	return harsher > maxHarsher || kinder > maxKinder
+}
+
+// erasesData reports whether e leaves a shard without its keys.
+func (s *Settings) erasesData(e fault.Event) bool {
+	return e.Do.Has(fault.DeletesKeys) && !e.When.Never() || s.returnsEmpty(e) && !e.Handover
 }
 
 // missingWhenSettled returns the share of the keys of group that their initial rates do not keep alive.
@@ -178,5 +219,6 @@ func (w *Workload) SamplingNote() string {
 		return note + "misses and stale reads only the sample"
 	}
 	return note + fmt.Sprintf("misses and cache hits can be far off. To simulate every key, divide the keys, "+
-		"the rates and the primaries until at most %s keys remain", text.Compact.Short(maxRestoredKeys))
+		"the rates and the primaries until at most %s keys remain, which need up to 100 bytes each",
+		text.Compact.Short(maxRestoredKeys))
 }

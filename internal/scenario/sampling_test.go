@@ -3,8 +3,6 @@ package scenario
 import (
 	"strings"
 	"testing"
-
-	"hotslot/internal/metric"
 )
 
 // tenMillionKeys lasts 10 s, in which it sends 100,000 operations.
@@ -33,6 +31,7 @@ func TestWhichKeysAreSimulated(t *testing.T) {
 	const (
 		setex   = "workload.w.mix={get=0.5,setex=0.5} "
 		evicts  = "node.maxmemory_policy=allkeys-lru "
+		zipf    = "workload.w.popularity=zipf(0.9) "
 		hitRate = `slo=["hit_rate>90%"] `
 		other   = `workload.x={kind="keys",rate="1/s",keys=`
 	)
@@ -52,8 +51,15 @@ func TestWhichKeysAreSimulated(t *testing.T) {
 		{"many keys expire", setex + "workload.w.ttl=1m workload.w.prefill=1", "all"},
 		{"missing keys stay missing", "workload.w.prefill=0.5", "sample"},
 		{"missing keys are written", "workload.w.prefill=0 workload.w.mix={set=1}", "all"},
-		{"plenty of memory", evicts + "node.maxmemory=8GB", "sample"},
-		{"eviction", evicts + "node.maxmemory=2GB", "all"},
+		{"plenty of memory", evicts + zipf + "node.maxmemory=8GB", "sample"},
+		{"eviction of equal keys", evicts + "node.maxmemory=2GB", "sample"},
+		{"eviction of cold keys", evicts + zipf + "node.maxmemory=2GB", "all"},
+		{"eviction from one slot", evicts + zipf + `node.maxmemory=8GB workload.w.keys="{a}:%d"`, "all"},
+		{"a flush", `workload.w.mix={set=1} event.e={at="1s",do="flushall",node="all"}`, "all"},
+		{"an empty restart", `workload.w.mix={set=1} event.e={at="1s",do="restart",node="all"}`, "all"},
+		{"two sizes of values", "workload.w.value_sizes=[{bytes=100,weight=9},{bytes=2000}]", "sample"},
+		{"a few huge values", "workload.w.value_sizes=[{bytes=100,weight=1000000},{bytes=100000000}]", "all"},
+		{"a rate limiter", "workload.w.mix={incr=1} workload.w.limit=5/s workload.w.reject_locally=true", "all"},
 		{"no eviction", "node.maxmemory=2GB", "sample"},
 		{"a small local cache", "client.cache.entries=10000 client.cache.ttl=1s", "sample"},
 		{"a large local cache", "client.cache.entries=100000 client.cache.ttl=1s", "all"},
@@ -63,8 +69,9 @@ func TestWhichKeysAreSimulated(t *testing.T) {
 		{"scrambled hot keys", "workload.w.popularity=scrambled-zipf(0.99)", "all"},
 		{"too many keys", hitRate + "workload.w.count=60000000", "sample"},
 		{"too many keys that come and go", "workload.w.mix={del=1} workload.w.count=60000000", "lacking"},
-		{"too many keys together", hitRate + "workload.w.count=45000000 " + other + `"x:%d",count=9000000}`,
-			"sample all"},
+		{"two large key spaces", hitRate + "workload.w.count=45000000 " + other + `"x:%d",count=40000000}`, "all all"},
+		{"too much memory together",
+			hitRate + "node.maxmemory=1TB workload.w.count=49000000 " + other + `"x:%d",count=40000000}`, "sample all"},
 		{"shared keys", other + `"k:%d",count=10000000,ttl="1m",mix={setex=1}}`, "all all"},
 		{"other keys", other + `"x:%d",count=10000000,ttl="1m",mix={setex=1}}`, "sample all"},
 	} {
@@ -101,20 +108,19 @@ func TestCountAndTotalSizeAreSampledAlike(t *testing.T) {
 	}
 }
 
-// The limits of a search count like those of the file, and a short run still gets its sample.
+// A caller can ask for all keys, and a short run still gets its sample.
 func TestVariantsChooseTheirKeys(t *testing.T) {
 	s, err := Parse("f", []byte(tenMillionKeys), Options{})
 	if err != nil {
 		t.Fatal(err)
 	}
-	misses := []metric.ID{metric.Misses}
 	for _, test := range []struct {
 		variant Variant
 		want    string
 	}{
-		{Variant{Judged: []metric.ID{metric.P99}}, "sample"},
-		{Variant{Judged: misses}, "all"},
-		{Variant{Judged: misses, Abridgment: Abridgment{KeysAbove: 30_000}}, "sample"},
+		{Variant{}, "sample"},
+		{Variant{PrefersAllKeys: true}, "all"},
+		{Variant{PrefersAllKeys: true, Abridgment: Abridgment{KeysAbove: 30_000}}, "sample"},
 		{Variant{Abridgment: Abridgment{AllKeys: true}}, "all"},
 	} {
 		changed, err := s.Apply(test.variant)
@@ -136,5 +142,18 @@ func TestPeakMemoryOfAllKeys(t *testing.T) {
 	}
 	if got := s.EstimatePeakMemory(); got < 800e6 || got > 1100e6 {
 		t.Errorf("got %d bytes, want about 920 MB", got)
+	}
+}
+
+// Keys that do not fit in the memory that the user allows are sampled, instead of making the run too large.
+func TestMaxMemoryKeepsTheSample(t *testing.T) {
+	for limit, want := range map[int64]string{200e6: "lacking", 2e9: "all"} {
+		s, err := Parse("f", []byte(tenMillionKeys), Options{Set: []string{"origin.concurrency=9"}, MaxMemory: limit})
+		if err != nil {
+			t.Fatal(err)
+		}
+		if got := simulatedKeys(s); got != want || s.EstimateMemory() > limit {
+			t.Errorf("in %d bytes: got %q in %d bytes, want %q", limit, got, s.EstimateMemory(), want)
+		}
 	}
 }

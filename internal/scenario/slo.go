@@ -123,10 +123,8 @@ func defaultSLO(s *Settings, strategy string) (all []threshold.Threshold) {
 		return e.Do.Has(fault.Fault) && e.Do.Has(fault.CausesOutage) && !e.When.Never()
 	})
 	// A split brain, or a node that comes back empty before it is replaced, loses far more than a failover does.
-	timeout, _ := s.FailureTimeout()
 	risksData := slices.ContainsFunc(s.Events, func(e fault.Event) bool {
-		isReplaced := timeout > 0 && s.Cluster.Replicas.Max() > 0 && e.For >= 2*timeout
-		return !e.When.Never() && (e.Do.Has(fault.Partitions) || e.Restarts() && !e.KeepData && !isReplaced)
+		return !e.When.Never() && e.Do.Has(fault.Partitions) || s.returnsEmpty(e)
 	})
 	mustKeepWrites := !hasOutage || risksData
 	crashesClient := slices.ContainsFunc(s.Events, func(e fault.Event) bool {
@@ -156,6 +154,13 @@ func defaultSLO(s *Settings, strategy string) (all []threshold.Threshold) {
 	// A run is too short to use up the burst credit of a network interface.
 	add(s.Network.NodeBurst.Bandwidth > 0, metric.NICBaselineLoadMax, "<= 100%")
 	return all
+}
+
+// returnsEmpty reports whether e restarts a node without its data, before a replica is sure to have replaced it.
+func (s *Settings) returnsEmpty(e fault.Event) bool {
+	timeout, _ := s.FailureTimeout()
+	isReplaced := timeout > 0 && s.Cluster.Replicas.Max() > 0 && e.For >= 2*timeout
+	return !e.When.Never() && e.Restarts() && !e.KeepData && !isReplaced
 }
 
 // defaultObjectives returns the defaults for whatever the stated objectives of a strategy do not cover. If an

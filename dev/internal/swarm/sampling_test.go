@@ -87,8 +87,11 @@ func drawDataScenario(r *rand.Rand) dataScenario {
 	}
 	add("warmup = '1s'\nduration = '%ds'", seconds-1)
 
-	add("[workload.app]\nkind = 'keys'\nrate = '%d/s'\nvalue_size = %d", rate, value)
-	add("%s", oneOf(r, "keys = 'k:%d'", "keys = 'k:%d'", "keys = 'k:{%t}:%d'\ntags = 500"))
+	add("[workload.app]\nkind = 'keys'\nrate = '%d/s'", rate)
+	add(oneOf(r, "value_size = %d", "value_size = %d", "value_sizes = [{ bytes = %d, weight = 30 }, { bytes = 3000 }]",
+		"value_sizes = [{ bytes = %d, weight = 50_000 }, { bytes = '1MB' }]"), value)
+	sometimes(6, "copies = 3\ncopied_keys = 200_000")
+	add("%s", oneOf(r, "keys = 'k:%d'", "keys = 'k:%d'", "keys = 'k:{%t}:%d'\ntags = 500", "keys = '{k}:%d'"))
 	add("%s", oneOf(r, fmt.Sprintf("count = %d", keys), fmt.Sprintf("total_size = '%.0fB'", data)))
 	add("popularity = %q", oneOf(r, "uniform", "uniform", "zipf(0.99)", "zipf(0.7)", "scrambled-zipf(0.99)"))
 	if r.IntN(2) == 0 {

@@ -194,9 +194,7 @@ func (t *Trial) load() (*scenario.Scenario, error) {
 	v := t.variant
 	v.Name, v.Patch, v.WithoutSLO = t.name(), t.changes(), true
 	v.IsExcerpt = t.isExcerpt()
-	for _, l := range t.Limits {
-		v.Judged = append(v.Judged, l.Quantity.Metric)
-	}
+	v.PrefersAllKeys = scenario.NeedsAllKeys(t.Limits)
 	s, err := t.base.Apply(v)
 	if err != nil {
 		return nil, err

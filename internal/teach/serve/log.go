@@ -46,7 +46,9 @@ func (s *Session) Load() (*scenario.Scenario, error) {
 	if loaded, _, err = lab.New(lab.Options{}).FitSpeed(context.Background(), loaded); err != nil {
 		return nil, err
 	}
-	if loaded, err = loaded.Apply(scenario.Variant{Base: loaded.Strategies[loaded.Baseline()].Name}); err != nil {
+	// A client can ask for any key, and can migrate slots.
+	variant := scenario.Variant{Base: loaded.Strategies[loaded.Baseline()].Name, PrefersAllKeys: true}
+	if loaded, err = loaded.Apply(variant); err != nil {
 		return nil, err
 	}
 	loaded.Seeds, loaded.AutoSeeds = 1, false

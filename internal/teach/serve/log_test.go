@@ -150,3 +150,16 @@ func TestPasswordsReachNeitherLogNorReplies(t *testing.T) {
 		}
 	}
 }
+
+// A client can ask for any key of the scenario, so a sample of them will not do.
+func TestSessionHasAllKeys(t *testing.T) {
+	session := &Session{File: "f.toml",
+		Text: `workload.a = { kind = "keys", keys = "k:%d", count = 3_000_000, rate = "1/s" }`}
+	s, err := session.Load()
+	if err != nil {
+		t.Fatal(err)
+	}
+	if got := s.Strategies[0].Settings.Workloads[0].StoredKeys(); got != 3_000_000 {
+		t.Errorf("got %d keys, want 3000000", got)
+	}
+}
