@@ -71,7 +71,7 @@ generate: ## Update the page bundle, the generated docs and the golden files
 	HOTSLOT_FULL=1 go test -timeout 30m $$(go list -f '{{.ImportPath}} {{.TestImports}} {{.XTestImports}}' ./... | awk '/testutil\/golden/ {print $$1}') -rewrite
 
 scenarios: build ## Check the thresholds of every shipped scenario
-	.ci/run-scenarios ./simulate
+	HOTSLOT_FULL=1 .ci/run-scenarios ./simulate
 
 site: build bin/zensical ## Build the web site in out/site (needs Python 3.11), or only some reports, as in: make site EXAMPLES=hot-counter
 	rm -rf out/site

@@ -7,7 +7,7 @@
 //     ".ci/run --full" and "make test-full" run it.
 //
 // A corpus is a set of generated or measured cases, such as a range of seeds or the recorded
-// trials of an experiment. Cases that were written by hand are regression tests, and are never sampled.
+// trials of an experiment. Regression tests are never sampled.
 //
 // A sample is too small for a rate of success, so a test judges rates and totals only if [IsFull]
 // is true. In the sample, each case must have its own expected result.
