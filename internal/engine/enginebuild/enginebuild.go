@@ -59,6 +59,7 @@ var buildFlags = []string{
 	"-gcflags=./sim/cluster=-l", "-gcflags=./sim/fault=-l", "-gcflags=./sim/gossip=-l", "-gcflags=./sim/migration=-l",
 	"-gcflags=./sim/operator=-l", "-gcflags=./sim/resp=-l", "-gcflags=./sim/sentinel=-l", "-gcflags=./sim/versions=-l",
 	"-gcflags=./sim/checker=-l", "-gcflags=./sim/pubsub=-l", "-gcflags=./sim/queue=-l",
+	"-gcflags=./sim/deployment=-l", "-gcflags=./sim/proxy=-l", "-gcflags=./sim/replication=-l",
 }
 
 // ErrNoToolchain is returned if the engine must be built but Go is not installed.
