@@ -94,8 +94,8 @@ func (s *Settings) restoreKeys(wantsAll bool, room float64) {
 	})
 	for _, group := range groups {
 		// Even a few more hits would take much of the load off an origin.
-		drifts := s.sampleDrifts(group) || s.Origin.Enabled()
-		if !wantsAll && !drifts && !slices.ContainsFunc(group, s.sampleChangesLoad) {
+		isFarOff := s.Origin.Enabled() || s.sampleDrifts(group) || slices.ContainsFunc(group, s.sampleChangesLoad)
+		if !wantsAll && !isFarOff {
 			continue
 		}
 		w, sample := group[0], group[0].Sample
@@ -105,7 +105,7 @@ func (s *Settings) restoreKeys(wantsAll bool, room float64) {
 			continue
 		}
 		for _, w := range group {
-			w.Sample, w.LacksKeys = sample, drifts
+			w.Sample, w.LacksKeys = sample, isFarOff
 		}
 	}
 }
@@ -213,12 +213,12 @@ func (s *Settings) LacksKeysFor(id metric.ID) bool {
 
 // SamplingNote returns the note on the sample of w, which must have one.
 func (w *Workload) SamplingNote() string {
-	note := fmt.Sprintf("workload.%s: simulating a sample of %s of the %s keys. Memory reflects all of them, but ",
+	note := fmt.Sprintf("workload.%s: simulating a sample of %s of the %s keys. ",
 		w.Name, text.Compact.Short(float64(w.StoredKeys())), text.Compact.Short(float64(countOf(*w))))
 	if !w.LacksKeys {
-		return note + "misses and stale reads only the sample"
+		return note + "Memory reflects all of them, but misses and stale reads only the sample"
 	}
-	return note + fmt.Sprintf("misses and cache hits can be far off. To simulate every key, divide the keys, "+
-		"the rates and the primaries until at most %s keys remain, which need up to 100 bytes each",
+	return note + fmt.Sprintf("These results depend on every key, so misses, cache hits and memory can be far off. "+
+		"Divide the keys, the rates and the primaries until at most %s keys remain, which need up to 100 bytes each",
 		text.Compact.Short(maxRestoredKeys))
 }

@@ -69,6 +69,7 @@ func TestWhichKeysAreSimulated(t *testing.T) {
 		{"scrambled hot keys", "workload.w.popularity=scrambled-zipf(0.99)", "all"},
 		{"too many keys", hitRate + "workload.w.count=60000000", "sample"},
 		{"too many keys that come and go", "workload.w.mix={del=1} workload.w.count=60000000", "lacking"},
+		{"too many scrambled keys", "workload.w.popularity=scrambled-zipf(0.99) workload.w.count=60000000", "lacking"},
 		{"two large key spaces", hitRate + "workload.w.count=45000000 " + other + `"x:%d",count=40000000}`, "all all"},
 		{"too much memory together",
 			hitRate + "node.maxmemory=1TB workload.w.count=49000000 " + other + `"x:%d",count=40000000}`, "sample all"},

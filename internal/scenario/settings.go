@@ -88,7 +88,7 @@ type Workload struct {
 	IsAdded    bool // a strategy defines the workload, which the shared settings do not have
 	IsUnpaired bool // the other version in a comparison does not have the workload
 	StatesSize bool // its table or its preset gives the size of its values
-	LacksKeys  bool // its sample distorts the misses or the cache hits, but all of its keys do not fit in a run
+	LacksKeys  bool // its sample distorts the results, but all of its keys do not fit in a run
 	// FormerTTL is the TTL in the shared settings, with which the data that exists today was written.
 	FormerTTL sim.Distribution
 

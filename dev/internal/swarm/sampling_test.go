@@ -165,6 +165,13 @@ func TestSampleAgreesWithAllKeys(t *testing.T) {
 		}
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			t.Parallel()
+			// The documentation says that a sample gets the memory of these wrong.
+			isLimit := strings.Contains(d.text, "'1MB'") ||
+				strings.Contains(d.text, "scrambled-zipf") && strings.Contains(d.text, "\nttl")
+			if isLimit && !isSampled(written) {
+				t.Log("the loader keeps all keys, as it must")
+				return
+			}
 			whole, err := d.load("misses > 0") // A threshold on misses needs every key.
 			if err != nil {
 				t.Fatal(err)
