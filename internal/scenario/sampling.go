@@ -120,7 +120,7 @@ func (s *Settings) sampleChangesLoad(w *Workload) bool {
 	return isLumpy || dependsOnRatePerKey || w.ScramblesKeys()
 }
 
-// evictsUnevenly reports whether a primary may have to choose which keys to evict, among keys that are not all alike.
+// evictsUnevenly reports whether a primary may fill up and evict keys that differ in popularity or size.
 // A sample then keeps fewer of the popular ones than it should.
 func (s *Settings) evictsUnevenly() bool {
 	const nearlyFull = 0.9 // leaves room for hash tables, buffers and uneven slots

@@ -11,7 +11,7 @@ duration = "10s"
 workload.w = { kind = "keys", keys = "k:%d", count = 10_000_000, value_size = "1KB", rate = "10k/s" }
 `
 
-// simulatedKeys says how the workloads of s are simulated.
+// simulatedKeys returns "all", "sample" or "lacking" for each workload of s, separated by spaces.
 func simulatedKeys(s *Scenario) string {
 	var all []string
 	for _, w := range s.Strategies[0].Settings.Workloads {

@@ -81,7 +81,7 @@ type Measured struct {
 	Counters
 }
 
-// Counters holds what the clients have done for a workload in one window, whatever became of the operations.
+// Counters holds the client activity of one workload in one window, including that of failed operations.
 type Counters struct {
 	Started uint64 // operations started
 

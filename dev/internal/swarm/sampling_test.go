@@ -25,7 +25,7 @@ import (
 type tolerance struct {
 	quantity           string // a metric, or a field of INFO that is summed over the nodes
 	relative, absolute float64
-	// always means that the tolerance holds even where the loader would have kept all keys, if they fit.
+	// always applies the tolerance to forced samples too, and not only to those that the loader chooses.
 	always bool
 }
 
