@@ -309,7 +309,7 @@ func noteLines(r *result.Result, rows []*result.Strategy) []doc.Line {
 			problems.add(s.Name, describeReason(group))
 		}
 	}
-	lines := append(open.lines("UNDECIDED"), problems.lines("NOTE")...)
+	lines := slices.Concat(layoutLines(rows), open.lines("UNDECIDED"), problems.lines("NOTE"))
 	if note := latencyNote(r); note != "" {
 		lines = append(lines, line("NOTE", note))
 	}

@@ -99,7 +99,7 @@ func formatTradeOff(c result.TradeOff) string {
 	case result.CommandsPerWrite:
 		return text.Plural(n, "command") + " per write"
 	case result.StoredKeys:
-		return number + "x keys"
+		return number + " times as many keys"
 	case result.Memory:
 		return number + "x memory per node"
 	case result.LocalCache:
@@ -122,6 +122,8 @@ func formatTradeOff(c result.TradeOff) string {
 		return text.Plural(n, "lost write")
 	case result.SplitKeys:
 		return "no atomicity across the parts of a key"
+	case result.DroppedTag:
+		return "drops the hash tag {" + c.Subject + "}"
 	case result.RenamedKeys:
 		return "renamed keys"
 	case result.OtherVersion:

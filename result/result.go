@@ -187,6 +187,8 @@ type Strategy struct {
 	Replaced map[string]any `json:"replaced,omitempty"`
 	// what it takes to make each of the Changes, by path
 	Takes map[string]Means `json:"takes,omitempty"`
+	// the keys that are split or copied
+	Layouts []Layout `json:"layouts,omitempty"`
 	// the resources of the machines, with the Changes applied
 	Hardware   Hardware   `json:"hardware,omitempty"`
 	Throughput Mean       `json:"throughput"` // successful operations per second

@@ -44,6 +44,7 @@ const (
 	FewerReplicas   TradeOffKind = "fewer-replicas" // replicas per primary that are given up
 	MoreHardware    TradeOffKind = "more-hardware"  // multiple of the baseline's amount; 0 if the limit is lifted
 	SplitKeys       TradeOffKind = "split-keys"     // no value
+	DroppedTag      TradeOffKind = "dropped-tag"    // shards or copies lack the hash tag that is the subject; no value
 	RenamedKeys     TradeOffKind = "renamed-keys"   // no value
 	OtherVersion    TradeOffKind = "other-version"  // the servers run another version; no value
 

@@ -20,7 +20,7 @@ type keyspace struct {
 	templates    []wire.Op // template operation for each entry of mix
 	usesAll      []bool    // for each entry of mix, whether it uses all copies or shards of its key
 	fields       int
-	copies       copies
+	layout       layout
 	command      sim.Stream
 	field        sim.Stream
 	copyDraws    sim.Stream
@@ -55,7 +55,7 @@ func newKeyspace(o sourceBase, w *Workload) *keyspace {
 		sizes:      w.sizes,
 		mix:        mix,
 		fields:     max(1, len(spec.Fields)),
-		copies:     spec.copies(),
+		layout:     spec.layout(),
 		command:    o.stream("workload/mix"),
 		field:      o.stream("workload/field"),
 		copyDraws:  o.stream("workload/copy"),
@@ -85,7 +85,7 @@ func (s *keyspace) Op(n uint64, op *wire.Op) { s.setKey(op, s.prepare(n, op)) }
 func (s *keyspace) Ops(n uint64, ops []wire.Op) {
 	popularity, _ := s.sampler.(*piecewise)
 	ranks, _ := s.sampler.(bulkSampler)
-	byNumber := s.writeNumbers == nil && s.sizes == nil && s.fields == 1 && s.copies.perKey == 1
+	byNumber := s.writeNumbers == nil && s.sizes == nil && s.fields == 1 && s.layout.perKey == 1
 	if byNumber && popularity != nil {
 		for i := range ops { // inlined version of prepare for keys whose number equals their index
 			op, n := &ops[i], n+uint64(i)
@@ -126,7 +126,7 @@ func (s *keyspace) prepare(n uint64, op *wire.Op) int {
 	if s.sizes != nil {
 		op.ValueBytes = s.spec.payload(op.Command, op.Count, s.sizes.valueSize(key))
 	}
-	index, copies := s.copies.indexRange(key)
+	index, copies := s.layout.indexRange(key)
 	switch {
 	case copies == 1:
 	case s.usesAll[command]:

@@ -86,7 +86,7 @@ func (k Kind) Accepts(setting string) bool { return slices.Contains(k.Info().Set
 const (
 	commonSettings = `kind purpose preset value_size stored_size elements type grows distinct_integers prefill
 		wait_replicas flush_interval flush_count queue_rate zone read_from cache basis_name`
-	patternSettings    = "keys count tags slots shards spread"
+	patternSettings    = "keys count tags slots shards spread same_slot"
 	rateSettings       = "rate arrivals steps ramp on_off"
 	workerSettings     = "workers think_time pipeline"
 	commandSettings    = "ttl counts with_scores max_length script script_time script_absent_key"
@@ -117,12 +117,9 @@ func (defaults) scale(*Spec, float64) {}
 
 func (defaults) prepare(w *Workload, primaries int, cache *Cache) error {
 	s := &w.spec
-	names, err := s.names(primaries)
-	if err != nil {
+	if err := w.nameKeys(primaries, cache); err != nil {
 		return err
 	}
-	names.division = s.division(primaries)
-	w.keys = cache.namedKeys(names)
 	w.popularity = s.sampler(s.Popularity, cache)
 	if s.WritePopularity != nil {
 		w.writePopularity = s.sampler(*s.WritePopularity, cache)

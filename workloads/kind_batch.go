@@ -3,6 +3,8 @@ package workloads
 import (
 	"errors"
 	"fmt"
+	"math"
+	"slices"
 
 	"hotslot/sim"
 	"hotslot/sim/wire"
@@ -16,7 +18,7 @@ var batchInfo = KindInfo{
 	Description: "multi-key operations such as MGET",
 	Settings: settings(patternSettings, rateSettings, workerSettings, commandSettings, blockingSettings,
 		splitSettings, copySettings, tenantSettings,
-		"command size order fields popularity tag_weights same_slot then_expire clump total_size"),
+		"command size order fields popularity tag_weights independent_shards then_expire clump total_size"),
 	Required: map[string]string{"size": "50"},
 	Batched:  true,
 	behavior: batchKind{},
@@ -31,9 +33,10 @@ func (batchKind) validate(s *Spec) error {
 	if s.Size < 0 || s.Size%fields != 0 {
 		errs = append(errs, fmt.Errorf("batch size %d is not a multiple of the number of fields (%d)", s.Size, fields))
 	}
-	if s.Copies > 1 {
-		copied := s.copies().total(max(s.Size, fields))
-		errs = append(errs, checkAtMost("keys per batch, including copies", copied, maxKeysPerOp))
+	if l := s.layout(); s.Copies > 1 || s.Shards > 1 && slices.ContainsFunc(s.Sent(), s.usesAllCopies) {
+		l.selection = selection{leading: l.before(math.MaxInt)} // A batch may pick all of the selected keys.
+		copied := l.total(max(s.Size, fields))
+		errs = append(errs, checkAtMost("keys per batch, including copies and shards", copied, maxKeysPerOp))
 	}
 	if available := product(s.count(), fields); s.Size > available {
 		remedy := "Set count = 100_000, for example"
@@ -55,7 +58,7 @@ func (batchKind) loads(w *Workload, o sourceBase) []Load {
 // A batch is a [Source] of multi-key operations. Each operation picks distinct key numbers
 // (values of %d in the key pattern) and accesses every field of each. If keys have copies,
 // a read picks one copy of each key independently and a write goes to all copies. If
-// they have shards, an operation uses the same shard of every key.
+// they have shards, an operation uses the same shard of every key, unless its command needs the whole values.
 type batch struct {
 	sourceBase
 	numbers
@@ -63,8 +66,9 @@ type batch struct {
 	order     string
 	groups    int // distinct values of %d per operation
 	fields    int // keys for each value of %d
-	copies    copies
-	tags      int // number of values of %t, if an operation stays within one of them; otherwise 0
+	layout    layout
+	usesAll   bool // the command uses all copies or shards of its keys
+	tags      int  // number of values of %t, if an operation stays within one of them; otherwise 0
 	shuffle   sim.Stream
 	copyDraws sim.Stream
 	distinct  intSet
@@ -81,7 +85,7 @@ func newBatch(o sourceBase, spec Spec, command wire.Command, popularity sampler)
 	fields := max(1, len(spec.Fields))
 	groups := max(1, spec.Size/fields)
 	tags := 0
-	if spec.SameSlot {
+	if spec.BatchesByTag() {
 		tags = len(o.keys.names.tags)
 	}
 	return &batch{
@@ -92,7 +96,8 @@ func newBatch(o sourceBase, spec Spec, command wire.Command, popularity sampler)
 		order:      spec.Order,
 		groups:     groups,
 		fields:     fields,
-		copies:     spec.copies(),
+		layout:     spec.layout(),
+		usesAll:    spec.usesAllCopies(command),
 		shuffle:    o.stream("workload/batch"),
 		copyDraws:  o.stream("workload/copy"),
 		distinct:   newIntSet(groups),
@@ -102,11 +107,11 @@ func newBatch(o sourceBase, spec Spec, command wire.Command, popularity sampler)
 
 func (s *batch) Op(n uint64, op *wire.Op) {
 	keys := s.groups * s.fields
-	if s.command.Writes() && s.copies.perKey > 1 && !s.copies.sharded {
+	if s.usesAll && s.layout.perKey > 1 {
 		s.chooseKeys(n) // the count depends on the keys, because some may have no copies
 		keys = 0
 		for _, key := range s.list {
-			_, copies := s.copies.indexRange(key)
+			_, copies := s.layout.indexRange(key)
 			keys += copies
 		}
 	}
@@ -121,17 +126,16 @@ func (s *batch) Keys(op wire.Op, buf []wire.KeyRef) []wire.KeyRef {
 	n := op.ID.Number()
 	s.chooseKeys(n)
 	for i, key := range s.list {
-		if s.copies.sharded {
+		switch {
+		case s.usesAll:
+			first, copies := s.layout.indexRange(key)
+			for c := range copies {
+				buf = append(buf, s.keyRef(first+c))
+			}
+		case s.layout.sharded:
 			buf = append(buf, s.keyRef(s.pickCopy(key, n)))
-			continue
-		}
-		if !s.command.Writes() {
+		default:
 			buf = append(buf, s.keyRef(s.pickCopy(key, n*uint64(len(s.list))+uint64(i))))
-			continue
-		}
-		first, copies := s.copies.indexRange(key)
-		for c := range copies {
-			buf = append(buf, s.keyRef(first+c))
 		}
 	}
 	return buf
@@ -139,7 +143,7 @@ func (s *batch) Keys(op wire.Op, buf []wire.KeyRef) []wire.KeyRef {
 
 // pickCopy chooses which copy of a key the ith read uses, and returns its index.
 func (s *batch) pickCopy(key int, i uint64) int {
-	first, copies := s.copies.indexRange(key)
+	first, copies := s.layout.indexRange(key)
 	if copies == 1 {
 		return first
 	}

@@ -127,12 +127,12 @@ func TestOperationStaysInOneSlot(t *testing.T) {
 	for name, spec := range map[string]Spec{
 		"same_slot":          tagged,
 		"same_slot in order": with(tagged, func(s *Spec) { s.Order, s.Count = "given", 33 }),
-		"sharded pattern":    with(script, func(s *Spec) { s.Shards = 8 }),
+		"sharded pattern":    with(script, func(s *Spec) { s.Shards, s.SameSlot = 8, new(false) }),
 		"sharded list": with(script, func(s *Spec) {
 			s.KeyPattern = ""
 			s.KeyList = []string{"{q}a", "{q}b"}
 			s.Size = 2
-			s.Shards = 8
+			s.Shards, s.SameSlot = 8, new(false)
 		}),
 		"sharded key": {Kind: "keys", KeyList: []string{"log"}, Mix: []Share{{"rpush", 1}}, Rate: 1, Shards: 8},
 	} {

@@ -50,9 +50,6 @@ func (burstKind) validate(s *Spec) error {
 		errs = append(errs, &SettingError{"burst_tag",
 			`requires tags. Set keys = "{event:%t}:%d" and tags = 20, for example`})
 	}
-	if s.Copies > 1 {
-		errs = append(errs, errors.New("bursts do not support copies"))
-	}
 	return errors.Join(append(errs, s.checkKeysPerCommand(), s.checkArity("keys_per_command"))...)
 }
 
@@ -70,8 +67,8 @@ func (s *Spec) checkKeysPerCommand() error {
 		return invalid(`%v takes one key. Use a command such as "mset", or set pipeline instead`, command)
 	case s.KeysPerCommand > available:
 		return invalid("the workload has only %d keys. Lower it or raise count", available)
-	case s.Shards > 1 || len(s.Pages) > 0:
-		return invalid("cannot be combined with shards or pages. Set pipeline instead")
+	case s.layout().perKey > 1 || len(s.Pages) > 0:
+		return invalid("cannot be combined with shards, copies or pages. Set pipeline instead")
 	}
 	return checkAtMost("keys per command", s.KeysPerCommand, maxKeysPerOp)
 }

@@ -2,11 +2,8 @@ package workloads
 
 import (
 	"errors"
-	"strconv"
-	"strings"
 
 	"hotslot/sim"
-	"hotslot/sim/slots"
 	"hotslot/sim/wire"
 )
 
@@ -32,13 +29,8 @@ func (counterKind) validate(s *Spec) error {
 }
 
 func (counterKind) prepare(w *Workload, primaries int, cache *Cache) error {
-	s := &w.spec
-	spread := 0
-	if s.Spread && !s.SameSlot {
-		spread = primaries
-	}
-	w.keys = cache.namedKeys(listedNames(shardNames(s.Key, s.shards(), s.SameSlot, spread), s.division(primaries)))
-	return nil
+	w.spec.Count, w.spec.Sample = 1, 0 // A preset may have brought more keys.
+	return w.nameKeys(primaries, cache)
 }
 
 // loads returns the increments and the reads. The reads are always open loop with a fixed rate,
@@ -142,30 +134,4 @@ func (s *counterReads) Keys(_ wire.Op, buf []wire.KeyRef) []wire.KeyRef {
 		buf = append(buf, s.keyRef(i))
 	}
 	return buf
-}
-
-// shardNames returns the keys of a sharded counter. With one shard that is the key itself;
-// otherwise shard i has the suffix ":i", unless it is spread over that many primaries.
-//
-// A hash tag would put all shards in one slot, so its braces are removed unless sameSlot
-// is set. With sameSlot, a key that has no tag is wrapped in braces.
-func shardNames(key string, shards int, sameSlot bool, spread int) []string {
-	if shards == 1 {
-		return []string{key}
-	}
-	if _, tagged := slots.Tag(key); sameSlot && !tagged {
-		key = "{" + key + "}"
-	}
-	for !sameSlot {
-		tag, tagged := slots.Tag(key)
-		if !tagged {
-			break
-		}
-		key = strings.Replace(key, "{"+tag+"}", tag, 1)
-	}
-	names := make([]string, shards)
-	for i := range names {
-		names[i] = key + ":" + strconv.Itoa(spreadSuffix(key, i, shards, spread))
-	}
-	return names
 }

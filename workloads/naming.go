@@ -19,8 +19,8 @@ type naming struct {
 	fullCount int      // how many values of %d the sample represents; 0 if not sampled
 	tags      []string // %t expands to tags[number % len(tags)]
 	fields    []string // values of %f; never empty
-	copies    copies
-	spread    int // number of primaries over which the shards of a key are spread, or 0
+	layout    layout
+	primaries int // over which the shards of a key are spread, or 0
 	// division maps keys to primaries. The zero value means cluster hash slots, which do
 	// not depend on the number of primaries.
 	division slots.Division
@@ -39,9 +39,9 @@ const maxWidth = 20
 // names returns the naming scheme of s. The number of primaries matters only for tag
 // templates and [Spec.Spread], whose names are chosen to spread evenly over the slot ranges of a new cluster.
 func (s Spec) names(primaries int) (naming, error) {
-	n := naming{list: s.KeyList, count: s.count(), fields: s.Fields, copies: s.copies()}
-	if s.Spread && s.Shards > 1 {
-		n.spread = primaries
+	n := naming{list: s.KeyList, count: s.count(), fields: s.Fields, layout: s.layout()}
+	if n.layout.spread {
+		n.primaries = primaries
 	}
 	if s.Sample > 0 {
 		n.fullCount = s.Count
@@ -50,7 +50,7 @@ func (s Spec) names(primaries int) (naming, error) {
 		n.fields = []string{""}
 	}
 	var err error
-	if n.pattern, err = parsePattern(s.KeyPattern); err != nil {
+	if n.pattern, err = parsePattern(s.pattern()); err != nil {
 		return naming{}, err
 	}
 	if n.tags, err = s.Tags.names(primaries); err != nil {
@@ -60,9 +60,19 @@ func (s Spec) names(primaries int) (naming, error) {
 	return n, nil
 }
 
+// pattern returns the key pattern of s. A counter's names only its key, so that other workloads can share that key.
+func (s Spec) pattern() string {
+	if s.Key != "" {
+		return literalPattern(s.Key)
+	}
+	return s.KeyPattern
+}
+
+func literalPattern(text string) string { return strings.ReplaceAll(text, "%", "%%") }
+
 // listedNames returns the naming scheme of keys that have literal names and no copies.
 func listedNames(list []string, division slots.Division) naming {
-	return naming{list: list, count: len(list), fields: []string{""}, copies: copies{perKey: 1}, division: division}
+	return naming{list: list, count: len(list), fields: []string{""}, layout: Spec{}.layout(), division: division}
 }
 
 // MeanNameLength returns the mean length of the names that the key pattern gives. It ignores the suffixes of
@@ -167,11 +177,20 @@ func parseVerb(s string) (p part, n int) {
 }
 
 // len returns the number of keys, including copies.
-func (n *naming) len() int { return n.copies.total(n.count * len(n.fields)) }
+func (n *naming) len() int { return n.layout.total(n.count * len(n.fields)) }
 
 // append appends the name of key i to buf, which must be empty.
 func (n *naming) append(buf []byte, i int) []byte {
-	key, nth, copies := n.copies.key(i)
+	key, nth, copies := n.layout.key(i)
+	buf = n.appendKey(buf, key)
+	if copies == 1 {
+		return buf
+	}
+	return n.layout.tag.appendCopy(buf, n.suffix(string(buf), nth))
+}
+
+// appendKey appends the name that a key has without copies.
+func (n *naming) appendKey(buf []byte, key int) []byte {
 	number, field := key/len(n.fields), key%len(n.fields)
 	if len(n.list) > 0 {
 		buf = append(buf, n.list[number]...)
@@ -188,9 +207,6 @@ func (n *naming) append(buf []byte, i int) []byte {
 			buf = append(buf, p.text...)
 		}
 	}
-	if copies > 1 {
-		buf = appendCopy(buf, spreadSuffix(string(buf), nth, copies, n.spread))
-	}
 	return buf
 }
 
@@ -202,26 +218,29 @@ func appendNumber(buf []byte, number, width int) []byte {
 	return append(append(buf, zeros[:max(0, width-len(digits))]...), digits...)
 }
 
-// appendCopy turns name into the name of its ith copy. Copies must land in different slots,
-// so the copy number has to be in the hashed part of the name: "user:1" becomes "user:1:2",
-// but "{user:1}:name" becomes "{user:1#2}:name". Keys that share a tag still share one
-// within each copy.
-func appendCopy(name []byte, i int) []byte {
-	tag, tagged := slots.Tag(string(name))
-	if !tagged {
-		return appendNumber(append(name, ':'), i, 0)
+// appendCopy turns name into the name of its ith copy.
+func (use tagUse) appendCopy(name []byte, i int) []byte {
+	switch tag, isTagged := slots.Tag(string(name)); {
+	case isTagged && use == dropTag:
+		end := bytes.IndexByte(name, '{') + 1 + len(tag)
+		return slices.Insert(name, end, appendNumber([]byte{'#'}, i, 0)...)
+	case !isTagged && use == addTag:
+		name = append(slices.Insert(name, 0, '{'), '}')
 	}
-	end := bytes.IndexByte(name, '{') + 1 + len(tag)
-	return slices.Insert(name, end, appendNumber([]byte{'#'}, i, 0)...)
+	return appendNumber(append(name, ':'), i, 0)
 }
 
-// spreadSuffix returns the number in the name of the nth of a key's shards. If primaries is 0, that is nth.
-// Otherwise it puts the shard nth primaries after the key's own, given an even division of the slots.
-func spreadSuffix(key string, nth, shards, primaries int) int {
-	owner := func(name string) int { return int(slots.Of(name)) * primaries / slots.Count }
+// suffix returns the number in the name of the nth of a key's shards. That is nth, unless they are spread and no hash
+// tag prevents it. It then puts the shard nth primaries after the key's own, given an even division of the slots.
+func (n *naming) suffix(key string, nth int) int {
+	use := n.layout.tag
+	if n.primaries == 0 || use == addTag || use == keepTag && hasTag(key) {
+		return nth
+	}
+	owner := func(name string) int { return int(slots.Of(name)) * n.primaries / slots.Count }
 	suffix := nth
-	for primaries > 0 && owner(string(appendCopy([]byte(key), suffix))) != (owner(key)+nth)%primaries {
-		suffix += shards
+	for owner(string(use.appendCopy([]byte(key), suffix))) != (owner(key)+nth)%n.primaries {
+		suffix += n.layout.perKey
 	}
 	return suffix
 }

@@ -85,7 +85,8 @@ func TestSlotsMatchNames(t *testing.T) {
 			func(i int) string { return fmt.Sprintf("%d:%d", i, i) }},
 		{Spec{Kind: "keys", KeyPattern: "{t%t}:%d", Count: 5_000, Tags: Tags{Count: 7}},
 			func(i int) string { return fmt.Sprintf("{t%d}:%d", i%7, i) }},
-		{Spec{Kind: "keys", KeyPattern: "%f:%d", Count: 1_000, Fields: []string{"a", "{b}", "c"}, Copies: 2},
+		{Spec{Kind: "keys", KeyPattern: "%f:%d", Count: 1_000, Fields: []string{"a", "{b}", "c"}, Copies: 2,
+			SameSlot: new(false)},
 			func(i int) string {
 				number := i / 6
 				return []string{
@@ -163,7 +164,7 @@ func TestShardsSpread(t *testing.T) {
 
 func TestCopiesSpread(t *testing.T) {
 	for _, pattern := range []string{"product:%d", "{product:%d}:stock"} {
-		keys := newKeys(mustNames(t, Spec{Kind: "keys", KeyPattern: pattern, Count: 1, Copies: 8}))
+		keys := newKeys(mustNames(t, Spec{Kind: "keys", KeyPattern: pattern, Copies: 8, SameSlot: new(false)}))
 		if got := distinct(keys.Slots); got != 8 {
 			t.Errorf("8 copies of %q are in %d slots, want 8", pattern, got)
 		}

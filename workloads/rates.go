@@ -14,7 +14,7 @@ func (w *Workload) AddKeyRates(rates []float64, opsPerSecond float64, match func
 
 func (defaults) addKeyRates(w *Workload, rates []float64, opsPerSecond float64, match func(wire.Command) bool) {
 	s := &w.spec
-	fields, copies := max(1, len(s.Fields)), s.copies()
+	fields, copies := max(1, len(s.Fields)), s.layout()
 	for i, share := range s.shares() {
 		command, popularity := w.mix[i].command, w.popularity
 		if s.WritePopularity != nil && command.Writes() {

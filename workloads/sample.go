@@ -17,7 +17,7 @@ const SampleKeys = 1_000_000
 func (s *Spec) SampleSize(keys int) int {
 	fields := max(1, len(s.Fields))
 	needed := max(s.Tags.Count, s.BatchSize()/fields, len(s.Weights))
-	if s.SameSlot {
+	if s.BatchesByTag() {
 		needed = max(needed, s.Tags.Count*s.BatchSize()/fields)
 	}
 	if numbers := max(1, min(keys, SampleKeys)/fields); product(s.Count, fields) > keys && needed <= numbers {

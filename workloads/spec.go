@@ -107,14 +107,16 @@ type Spec struct {
 	KeyPatterns map[string]Pattern `toml:"patterns" about:"key patterns in production, such as { \"cart:*\" = { count = 5000 } }; also popularity, purpose, elements, tag_count, value_size"`
 	Startup     []string           `toml:"startup" about:"commands that are sent at start-up and so are not scaled to production, each with its key pattern, such as [\"HGETALL redirects\"]"`
 
-	Shards      int  `toml:"shards" common:"true" default:"1" range:"1 to 4096" about:"number of keys in different slots that each key is split across; a read of the whole value visits all of them"`
-	ShardedKeys int  `toml:"sharded_keys" range:"0 to 50000000" about:"shard only this many keys, which are the hottest with zipf, hot-set and hot-key popularity; 0 shards all keys"`
-	Spread      bool `toml:"spread" about:"choose the suffixes of a key's shards so that they go to the primaries in turn, instead of numbering them from 0"`
-	SameSlot    bool `toml:"same_slot" about:"keep an operation's keys in one slot: a counter's shards get the same hash tag, and a batch picks keys with the same %t"`
-	Copies      int  `toml:"copies" default:"1" range:"1 to 4096" about:"number of copies of each key; a read uses one copy and a write updates all of them"`
-	CopiedKeys  int  `toml:"copied_keys" range:"0 to 50000000" about:"copy only this many keys, which are the hottest with zipf, hot-set and hot-key popularity; 0 copies all keys"`
+	Shards      int   `toml:"shards" common:"true" default:"1" range:"1 to 4096" about:"number of keys that each key is split across, in all workloads that use it; a read of the whole value visits all of them"`
+	ShardedKeys int   `toml:"sharded_keys" range:"0 to 50000000" about:"shard only this many keys, which are the hottest with zipf, hot-set and hot-key popularity; 0 shards all keys"`
+	Spread      bool  `toml:"spread" about:"choose the suffixes of a key's shards so that they go to the primaries in turn, instead of numbering them from 0"`
+	SameSlot    *bool `toml:"same_slot" about:"shards and copies keep their key's hash tag, unless this is false; true adds one or, in a batch, picks keys with the same %t"`
+	Copies      int   `toml:"copies" default:"1" range:"1 to 4096" about:"number of copies of each key, in all workloads that use it; a read uses one copy and a write updates all of them"`
+	CopiedKeys  int   `toml:"copied_keys" range:"0 to 50000000" about:"copy only this many keys, which are the hottest with zipf, hot-set and hot-key popularity; 0 copies all keys"`
 
 	IndependentShards bool `toml:"independent_shards" about:"every operation uses only one of a key's shards, as in a rate limiter whose shards each enforce a share of the limit"`
+
+	followed *layout // see [Spec.Follow]; nil if the settings above decide
 }
 
 // StoredBytes returns the size of a key's stored value in bytes.
@@ -214,6 +216,12 @@ func (s Spec) count() int {
 		return len(s.KeyList)
 	}
 	return max(1, cmp.Or(s.Sample, s.Count))
+}
+
+// fullCount is like count, but ignores the sample.
+func (s Spec) fullCount() int {
+	s.Sample = 0
+	return s.count()
 }
 
 // division returns the mapping from keys to primaries. Cluster hash slots do not depend on

@@ -21,7 +21,7 @@ const (
 // Validate returns the errors in s that can be found without knowing the cluster, joined
 // with [errors.Join]. It is cheap, because it builds no tables. The names of choices and the
 // parameters of a [Popularity] are checked where they are parsed.
-func (s Spec) Validate() error { return s.Kind.Info().validate(&s) }
+func (s Spec) Validate() error { return errors.Join(s.Kind.Info().validate(&s), s.checkLayout()) }
 
 // A SettingError is an error from [Spec.Validate] that changing one setting would fix. The scenario
 // loader reports the first one at that setting's line, even if the workload has other errors.
@@ -40,7 +40,7 @@ func (s Spec) checkKeys() error {
 		return errors.New("keys can have shards or copies, but not both")
 	case s.ShardedKeys > 0 && s.Shards <= 1:
 		return errors.New("sharded_keys needs more than one shard: set shards = 16, for example")
-	case s.SameSlot && s.Tags == Tags{} && !hasFixedTag(s.KeyPattern):
+	case s.BatchesByTag() && s.Tags == Tags{} && !hasFixedTag(s.KeyPattern):
 		return errors.New(`same_slot needs tags: set keys = "{queue-%t}:%d" and tags = 16, for example`)
 	}
 	if len(s.KeyList) > 0 {
@@ -98,7 +98,7 @@ func (s Spec) checkCommands() error {
 			errs = append(errs, fmt.Errorf("%v takes no key", command))
 		}
 		if pages := s.PagesOf(command); ok && pages > 1 {
-			errs = append(errs, checkAtMost("pages, counting every shard and copy", product(pages, s.copies().perKey),
+			errs = append(errs, checkAtMost("pages, counting every shard and copy", product(pages, s.layout().perKey),
 				MaxCommandsPerOp))
 		}
 		errs = append(errs, checkRange("share of "+share.Command, share.Share, 0, 1))
@@ -160,7 +160,7 @@ func (s Spec) ValidateTags(primaries int) error {
 	if s.Tags.Template != "" {
 		tags = s.Tags.PerPrimary * primaries
 	}
-	if s.SameSlot && tags > 0 && s.count()/tags*max(1, len(s.Fields)) < s.Size {
+	if s.BatchesByTag() && tags > 0 && s.count()/tags*max(1, len(s.Fields)) < s.Size {
 		return fmt.Errorf("with same_slot, each of the %d tags needs %d keys: raise count or use fewer tags",
 			tags, s.Size)
 	}

@@ -64,7 +64,7 @@ func TestInvalidSpecs(t *testing.T) {
 		{burst, func(s *Spec) { s.Every.A = 0 }, []string{"interval is 0s"}},
 		{burst, func(s *Spec) { s.Over.A = 2e9 }, []string{"over: 2s is longer than the burst interval"}},
 		{burst, func(s *Spec) { s.Over.A = -1 }, []string{"duration is -1ns"}},
-		{burst, func(s *Spec) { s.Copies = 2 }, []string{"do not support copies"}},
+		{burst, func(s *Spec) { s.Copies, s.Command, s.KeysPerCommand = 2, "mset", 2 }, []string{"shards, copies"}},
 	} {
 		spec := with(tt.spec, tt.change)
 		err := spec.Validate()

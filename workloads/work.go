@@ -41,12 +41,9 @@ func (s *Spec) meanBatchSize() float64 {
 // KeysPerOp returns the mean number of keys that an operation uses, counting every shard that it
 // visits but only one copy.
 func (s *Spec) KeysPerOp() float64 {
-	if s.Kind.Info().Batched || s.KeysPerCommand > 1 {
-		return s.meanBatchSize()
-	}
-	return s.meanOverMix(func(c wire.Command) float64 {
-		if s.spansShards(c) && s.ShardedKeys == 0 {
-			return float64(s.shards())
+	return s.meanBatchSize() * s.meanOverMix(func(c wire.Command) float64 {
+		if s.spansShards(c) {
+			return float64(s.shardsOfEveryKey())
 		}
 		return 1
 	})
@@ -62,13 +59,13 @@ func (s *Spec) WorkPerOp(keysPerNode float64) float64 {
 	if s.Polls() {
 		return 0
 	}
-	elements := float64(s.Elements) * float64(s.shards())
+	elements := float64(s.Elements) * float64(s.shardsOfEveryKey())
 	return s.meanBatchSize() * s.meanOverMix(func(c wire.Command) float64 {
 		requested := float64(c.Count(s.CountOf(c))) * float64(s.PagesOf(c))
 		// A range of ranks is a top N, of which the application keeps N however many shards it asks.
 		isTopN := c.Syntax().Count == wire.CountRange && requested != float64(s.Elements)
-		if s.spansShards(c) && s.ShardedKeys == 0 && !isTopN {
-			requested *= float64(s.shards())
+		if s.spansShards(c) && !isTopN {
+			requested *= float64(s.shardsOfEveryKey())
 		}
 		switch {
 		case c.Complexity() == wire.PerKey:

@@ -96,6 +96,17 @@ func Build(spec Spec, primaries int, cache *Cache) (*Workload, error) {
 	return w, nil
 }
 
+// nameKeys sets the key table of w.
+func (w *Workload) nameKeys(primaries int, cache *Cache) error {
+	names, err := w.spec.names(primaries)
+	if err != nil {
+		return err
+	}
+	names.division = w.spec.division(primaries)
+	w.keys = cache.namedKeys(names)
+	return nil
+}
+
 // Keys returns the workload's keys.
 func (w *Workload) Keys() *Keys { return w.keys }
 
@@ -105,7 +116,7 @@ func (w *Workload) HasUniformSize() bool { return w.sizes == nil && w.spec.Recor
 // StoredBytes returns the size in bytes of a key's value at the start of a run.
 func (w *Workload) StoredBytes(key int) int64 {
 	if w.sizes != nil {
-		number, _, _ := w.spec.copies().key(key)
+		number, _, _ := w.keys.names.layout.key(key)
 		return max(int64(w.sizes.valueSize(number)), w.spec.StoredSize)
 	}
 	if w.spec.Recording != nil {

@@ -38,6 +38,14 @@ func (b *binder) check(tree *value, s *Settings) {
 		b.failIf(s.Client.Cache.Tracks(), tree.at("client.cache.invalidate"), tracksBehindProxy)
 	}
 	b.checkOrigin(tree.find("origin"), s)
+	for i := range s.Workloads {
+		w := &s.Workloads[i]
+		w.Custom = s.Node.Costs.Custom()
+		if t := tree.at("workload").get(w.Name); w.File != "" && w.Kind.Accepts("file") {
+			b.readRecording(t, w)
+		}
+	}
+	b.shareLayouts(tree.at("workload"), s)
 	s.SampleAbove(workloads.SampleKeys) // see [loader.chooseKeys]
 	if !b.needsAllKeys {
 		s.sampleApplications()

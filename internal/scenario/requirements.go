@@ -267,6 +267,9 @@ var otherRequirements = []requirement{
 		func(u *usage) bool { return u.workload.Polls() }},
 	{"workload.NAME.", "spread independent_shards", "without shards = 2 or more",
 		func(u *usage) bool { return u.workload.Shards > 1 }},
+	{"workload.NAME.", "same_slot", "without shards or copies", func(u *usage) bool {
+		return u.workload.Kind.Info().Batched || max(u.workload.Shards, u.workload.Copies) > 1
+	}},
 	{"workload.NAME.", "distinct_integers",
 		"without an LFU policy and node.maxmemory = 0, under which shared integers share a counter",
 		func(u *usage) bool { return u.usesPolicy("-lfu") && u.Node.Maxmemory == 0 }},

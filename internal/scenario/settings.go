@@ -89,6 +89,8 @@ type Workload struct {
 	IsUnpaired bool // the other version in a comparison does not have the workload
 	StatesSize bool // its table or its preset gives the size of its values
 	LacksKeys  bool // its sample distorts the results, but all of its keys do not fit in a run
+	// Follows names the workload from which this one has its shards or copies, if it states none itself.
+	Follows string
 	// FormerTTL is the TTL in the shared settings, with which the data that exists today was written.
 	FormerTTL sim.Distribution
 

@@ -102,7 +102,7 @@ func (s *Settings) operations() (n float64) {
 // WorkRate returns the work that w causes per simulated second at its highest rate; see [Settings.Work].
 func (s *Settings) WorkRate(w *Workload) float64 {
 	const perJob, perMessage = 3, 0.3
-	each := float64(w.BatchSize())
+	each := max(float64(w.BatchSize()), w.KeysPerOp())
 	for _, pages := range w.Pages {
 		each = max(each, float64(pages))
 	}

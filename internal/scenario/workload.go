@@ -132,9 +132,6 @@ func (b *binder) checkWorkloads(tree *value, s *Settings) {
 	b.failIf(isEmpty && !tree.has("event") && !tree.has("cluster.gossip"), all,
 		"no workload. Add a table [workload.NAME], or set cluster.gossip = true to simulate an idle cluster")
 	b.failIf(n > maxWorkloads, all, "%d workloads exceed the limit of %d", n, maxWorkloads)
-	for i := range s.Workloads {
-		s.Workloads[i].Custom = s.Node.Costs.Custom()
-	}
 	inferQueueTypes(s.Workloads)
 	inferCollections(s.Workloads, s.Cluster.Gossip)
 	for i := range s.Workloads {
@@ -153,9 +150,6 @@ func (b *binder) checkWorkloads(tree *value, s *Settings) {
 		}
 		if w.Kind.Info().Periodic {
 			b.checkJob(t, w, s)
-		}
-		if w.Kind.Accepts("file") {
-			b.readRecording(t, w)
 		}
 		if w.Kind.Accepts("keys") {
 			b.checkKeys(t, w)
@@ -349,8 +343,6 @@ func (b *binder) checkOperation(t *value, w *Workload) {
 	expires := w.ThenExpire
 	for _, c := range w.Executed() {
 		expires = expires || c.SetsTTL() && (!isScripted(c) || len(w.Script) == 0)
-		same := !c.Writes() || c.Deletes() || c.Overwrites() || c == wire.EXPIRE
-		b.failIf(w.Copies > 1 && !same, t.at("copies"), "%s would change each copy differently. Set copies = 1", c)
 	}
 	b.failIf(w.CopiedKeys > 0 && w.Copies <= 1, t.at("copied_keys"),
 		"requires more than one copy. Set copies = 4, for example")
@@ -424,8 +416,7 @@ func processZones(c *client.Config) (zones []int) {
 func (w *Workload) sameKeys(other *Workload) bool {
 	return w.Kind.Accepts("keys") && other.Kind.Accepts("keys") && w.KeyPattern == other.KeyPattern &&
 		slices.Equal(w.KeyList, other.KeyList) && w.Count == other.Count &&
-		slices.Equal(w.Fields, other.Fields) && w.Tags == other.Tags && w.Shards == other.Shards &&
-		w.ShardedKeys == other.ShardedKeys && slices.Equal(w.TagNames, other.TagNames)
+		slices.Equal(w.Fields, other.Fields) && w.Tags == other.Tags && slices.Equal(w.TagNames, other.TagNames)
 }
 
 // Workload returns the workload with the given name, or nil if there is none.

@@ -80,7 +80,7 @@ const situations = {
       if (refusal instanceof Error) throw refusal;
     });
     const parts = take(/^workload\.[^.]*(acme|rlflx)[^.]*\.shards$/);
-    take(/^workload\.[^.]*(acme|rlflx)[^.]*\.independent_shards$/); // A request uses one part anyway.
+    take(/^workload\.[^.]*(acme|rlflx)[^.]*\.(independent_shards|same_slot)$/); // A request uses one part anyway.
     streams.push([1500, () => consume(below(10) < 6 ? `acme${parts ? `:${below(parts)}` : ""}` : `tenant-${below(2000)}`)]);
   },
 

@@ -32,7 +32,7 @@ func (r *Run) FailedWith(status wire.Status) uint64 { return r.clients.all.faile
 // higher. If none succeeded, it estimates the number of slots in a batch from the first keys.
 func (r *Run) FanOut(i int) float64 {
 	g, w := &r.clients.groups[i], &r.clients.workloads[i]
-	spansSlots := w.Spec.BatchSize() > 1 && !w.Spec.SameSlot && !IsSlotless(r.cl)
+	spansSlots := w.Spec.BatchSize() > 1 && !w.Spec.BatchesByTag() && !IsSlotless(r.cl)
 	if g.Ops[wire.ReadOp]+g.Ops[wire.WriteOp] > 0 || !spansSlots || g.Failed[wire.CrossSlot] > 0 {
 		return max(g.commandsPerOp(wire.ReadOp), g.commandsPerOp(wire.WriteOp))
 	}

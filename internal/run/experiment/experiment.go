@@ -338,6 +338,7 @@ func (e *experiment) result(partial bool) *result.Result {
 		p.strategy.Settings.RecordChanges(&st, p.strategy.Changes)
 		d := diff.Between(&s.Strategies[r.Baseline], &s.Strategies[i])
 		st.OtherQuestion, st.Caveats = d.Question, d.Caveats
+		st.Layouts = p.strategy.Settings.Layouts()
 		st.Traffic, st.Data = p.strategy.Settings.Traffic(), p.strategy.Settings.Data()
 		st.Question, st.Safeguards = p.strategy.Settings.Question(), p.strategy.Settings.Safeguards()
 		if st.Seeds > 0 {

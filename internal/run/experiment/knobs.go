@@ -84,6 +84,7 @@ func workloadKnobs(s *scenario.Settings, w *scenario.Workload) (all []result.Kno
 		number("workers", "Workers in "+w.Name, "", float64(w.Workers), 1, 4*float64(w.Workers))
 	}
 	switch {
+	case w.Follows != "": // The other workload has the knob for their keys.
 	case w.Kind == workloads.KindCounter:
 		number("shards", "Keys to split "+w.Key+" across", "split "+w.Key+" across %s keys",
 			float64(w.Shards), 1, 64)

@@ -34,6 +34,7 @@ func (c comparison) tradeOffs() []result.TradeOff {
 	if slices.ContainsFunc(ref.Workloads, c.renamesKeys) {
 		all = append(all, result.TradeOff{Kind: result.RenamedKeys})
 	}
+	all = append(all, c.droppedTags()...)
 	if c.changes("cluster.version") {
 		all = append(all, result.TradeOff{Kind: result.OtherVersion})
 	}
@@ -70,6 +71,18 @@ func (c comparison) tradeOffs() []result.TradeOff {
 // renamesKeys reports whether the strategy gives the keys of w other names.
 func (c comparison) renamesKeys(w result.Workload) bool {
 	return c.changesWorkload(w.Name, "keys", "key")
+}
+
+// droppedTags returns the hash tags that the strategy's shards or copies lack, and the baseline's keys have.
+func (c comparison) droppedTags() (all []result.TradeOff) {
+	for _, l := range c.s.Layouts {
+		t := result.TradeOff{Kind: result.DroppedTag, Subject: l.DroppedTag}
+		isOld := slices.ContainsFunc(c.ref.Layouts, func(was result.Layout) bool { return was.DroppedTag == t.Subject })
+		if t.Subject != "" && !isOld && !slices.Contains(all, t) {
+			all = append(all, t)
+		}
+	}
+	return all
 }
 
 // splitsKeys reports whether the strategy splits keys of w that are whole in the baseline.

@@ -82,12 +82,13 @@ func (v sides) caveats(chosen patch.Patch) (all result.Caveats) {
 		var unknown []string
 		var age time.Duration // of their cached values
 		for i := range v.after.Workloads {
-			switch w := &v.after.Workloads[i]; {
+			w := &v.after.Workloads[i]
+			switch purpose := v.after.PurposeOf(w); {
 			case !canNotice(w, g) || !slices.Contains(everywhere, g) && !v.givesUp(w, g):
-			case w.Purpose == "":
+			case purpose == "":
 				unknown, age = append(unknown, w.Name), max(age, v.after.CacheOf(w).TTL.Mean())
-			case slices.Contains(workloads.Needs[w.Purpose], g):
-				conflict := fmt.Sprintf("%s is a %s, which needs %s", w.Name, w.Purpose, g)
+			case slices.Contains(workloads.Needs[purpose], g):
+				conflict := fmt.Sprintf("%s is a %s, which needs %s", w.Name, purpose, g)
 				all = all.With(result.Caveat{Kind: result.BreaksPurpose, Text: conflict})
 			}
 		}

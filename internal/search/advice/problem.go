@@ -156,7 +156,7 @@ func (p *problem) withPrimaries(n int) edit {
 		alsoIf(len(c.Slots) > 0, "cluster.slots", "", "divide the slots evenly").
 		plus(p.eachWorkload(func(w *scenario.Workload) edit {
 			return splitInto(w, n).also("keep one part of " + w.Name + " on each primary").
-				onlyIf(w.Spread && w.Shards == c.Primaries)
+				onlyIf(w.Spread && w.Shards == c.Primaries && w.Follows == "")
 		}))
 }
 

@@ -39,7 +39,7 @@ var keyMitigations = []mitigation{{
 		tag, users := p.wideTag()
 		return p.eachWorkload(func(w *scenario.Workload) edit {
 			return renameKeys(w, func(name string) string { return strings.Replace(name, "{"+tag+"}", tag, 1) }).
-				andIf(w.SameSlot, "same_slot", false).
+				andIf(w.BatchesByTag(), "same_slot", false).
 				alsoIf(w.BatchSize() > 1, "split", "per-node",
 					"split each batch of "+w.Name+" by slot, with one pipeline to each node").
 				onlyIf(slices.Contains(users, w))
@@ -221,8 +221,8 @@ var keyMitigations = []mitigation{{
 				w.StoredBytes() > maxCopiedBytes ||
 				slices.ContainsFunc(w.Executed(), updatesInPlace)
 		})
-		return p.onCulpritKeys(func(*scenario.Workload) edit {
-			return set("copies", copies).andIf(!all, "copied_keys", numHotKeys(w))
+		return p.onCulpritKeys(func(user *scenario.Workload) edit {
+			return set("copies", copies).andIf(!all, "copied_keys", numHotKeys(w)).plus(inOwnSlots(user))
 		}).
 			onlyIf(isReadHeavy(w) && !fixed && (all || isSkewed(w)) && p.Cluster.Primaries > 1).
 			describe("keep %d copies of %s, and read from a random one", copies, p.hottestKeysName())
@@ -292,7 +292,10 @@ const (
 func (p *problem) splitCounter() edit {
 	w := p.culprit
 	shards := p.parts()
-	return p.onCulprit(p.spreadOver(w, shards).andIf(w.SameSlot, "same_slot", false)).
+	return p.onCulpritKeys(func(user *scenario.Workload) edit {
+		statesShards := user.Shards > 1 && user.Follows == "" // The others follow.
+		return p.spreadOver(user, shards).onlyIf(user.Name == w.Name || statesShards)
+	}).
 		onlyIf(w.Kind == workloads.KindCounter && w.ReadShare() < 0.5 && p.Cluster.Primaries > 1).
 		describe("split %s into %s", w.Key, p.describeParts(shards, "key"))
 }
@@ -309,10 +312,8 @@ func (p *problem) splitKey() edit {
 		return w.ConsumerProtocol() != nil || !w.Kind.Accepts("keys") || w.Copies > 1 ||
 			slices.ContainsFunc(w.Executed(), named("setnx msetnx keys scan publish spublish"))
 	})
-	// A script or a batch sees only one part, and only the application knows whether that will do.
-	partial := p.anyOnCulpritKeys(func(w *scenario.Workload) bool {
-		return sends(w, isScript) || w.Kind.Info().Batched
-	})
+	// A script sees only one part, and only the application knows whether that will do.
+	partial := p.anyOnCulpritKeys(func(w *scenario.Workload) bool { return sends(w, isScript) })
 	// A read of a split string has to visit every part, so splitting one that is mostly read adds load.
 	const mostlyRead = 0.8
 	gainsFromSplit := w.ReadShare() < mostlyRead || w.Elements > 0
@@ -321,7 +322,7 @@ func (p *problem) splitKey() edit {
 		return p.spreadOver(w, parts).andIf(!all, "sharded_keys", numHotKeys(p.culprit))
 	}).
 		assumingIf(partial && w.Purpose != workloads.PurposeRateLimiter,
-			"each script or batch needs only one part of the data").
+			"each script needs only one part of the data").
 		onlyIf(!fixed && gainsFromSplit && p.Cluster.Primaries > 1 && (all || canSplitHottest)).
 		describe("split %s into %s", p.hottestKeysName(), p.describeParts(parts, "key"))
 }
@@ -350,7 +351,14 @@ func (p *problem) canSpread() bool {
 func (p *problem) spreadOver(w *scenario.Workload, parts int) edit {
 	return set("spread", true).
 		tradeOffIf(p.isSized, "the names must hash to different primaries, and simulate slot --tags finds such names").
-		onlyIf(p.canSpread()).plus(splitInto(w, parts))
+		onlyIf(p.canSpread()).plus(splitInto(w, parts)).plus(inOwnSlots(w))
+}
+
+// inOwnSlots returns the setting that lets the shards or copies of w leave the slot of their key, if they need one.
+func inOwnSlots(w *scenario.Workload) edit {
+	return set("same_slot", false).
+		tradeOffIf(w.HasTag(), "the new keys cannot be in a script or transaction with others of the old hash tag").
+		onlyIf((w.HasTag() || w.SameSlot != nil && *w.SameSlot) && !w.BatchesByTag())
 }
 
 // describeParts describes the result of spreadOver. The noun says what each part is.

@@ -182,7 +182,7 @@ func TestRealChanges(t *testing.T) {
 		{"tagged-mget", "load=5", 0.26, 0.1},
 		// A command keeps the time that it took on an idle node, although it is faster in a pipeline.
 		{"tagged-mget", "workload.product-mget-hot.keys=shop:product:%d", 0.068, 0.4},
-		{"asynq", "workload.asynq-t-evalsha-hot.shards=3", 0.049, 0.25},
+		{"asynq", "workload.asynq-t-evalsha-hot={shards=3,same_slot=false}", 0.049, 0.25},
 	} {
 		busiest := 0.0
 		for _, n := range importReal(t, tt.source).runWith(t, tt.set, "duration=1s").Strategies[0].Nodes {

@@ -1,0 +1,82 @@
+package scenario
+
+import (
+	"slices"
+
+	"hotslot/result"
+	"hotslot/sim/slots"
+	"hotslot/workloads"
+)
+
+// shareLayouts applies the shards and copies that a workload states to all others that use the same keys. The
+// workloads' tables are in all.
+func (b *binder) shareLayouts(all *value, s *Settings) {
+	stated := slices.Clone(s.Workloads)
+	for i := range stated {
+		source := &stated[i]
+		at := all.at(source.Name).at("copies")
+		if source.Shards > 1 {
+			at = all.at(source.Name).at("shards")
+		}
+		for j := range s.Workloads {
+			w, t := &s.Workloads[j], all.at(stated[j].Name)
+			if i == j || b.hasErrors(t) || b.hasErrors(all.at(source.Name)) {
+				continue
+			}
+			follower := w.Spec
+			isShared, err := follower.Follow(&source.Spec)
+			isOverruled := t.has("shards") && follower.Shards != w.Shards ||
+				t.has("copies") && follower.Copies != w.Copies || t.has("spread") && follower.Spread != w.Spread
+			if isOverruled {
+				err = workloads.ErrOtherLayout
+			}
+			if err != nil {
+				b.fail(at, "workload.%s also uses keys of workload.%s, but %v", w.Name, source.Name, err)
+				return
+			}
+			if isShared && max(w.Shards, w.Copies) <= 1 {
+				w.Follows = source.Name
+			}
+			w.Spec = follower
+		}
+	}
+}
+
+// Layouts describes what has become of the keys that are split or copied.
+func (s *Settings) Layouts() (all []result.Layout) {
+	for i := range s.Workloads {
+		w := &s.Workloads[i]
+		key, parts := w.FirstParts(s.Cluster.Primaries)
+		if parts == nil {
+			continue
+		}
+		if j := slices.IndexFunc(all, func(l result.Layout) bool { return l.Key == key }); j >= 0 {
+			all[j].Workloads = append(all[j].Workloads, w.Name)
+			continue
+		}
+		tag, isTagged := slots.Tag(key)
+		newTag, _ := slots.Tag(parts[0])
+		l := result.Layout{Workloads: []string{w.Name}, Key: key, Parts: len(parts),
+			First: parts[0], Last: parts[len(parts)-1], IsSpread: w.Spread}
+		if isTagged && newTag != tag {
+			l.DroppedTag = tag
+		}
+		if s.Cluster.HasSlots() {
+			used := map[int]bool{}
+			for _, name := range parts {
+				used[int(slots.Of(name))] = true
+			}
+			l.Slots = len(used)
+		}
+		all = append(all, l)
+	}
+	return all
+}
+
+// PurposeOf returns the purpose of w or, if it states none, that of the workload whose shards or copies it uses.
+func (s *Settings) PurposeOf(w *Workload) workloads.Purpose {
+	if source := s.Workload(w.Follows); source != nil && w.Purpose == "" {
+		return source.Purpose
+	}
+	return w.Purpose
+}
