@@ -469,8 +469,8 @@ var (
 	Overloaded = define(Info{
 		Name: "overloaded", Label: "overload",
 		Topic: AboutOverload,
-		Description: "1 if latency or a write queue keeps growing, clients give up waiting, or the cluster stops " +
-			"serving requests; otherwise 0",
+		Description: "1 if latency, a backlog or the lag of a replica keeps growing, clients give up waiting, or " +
+			"the cluster stops serving requests; otherwise 0",
 	})
 	Findings = define(Info{
 		Name: "findings", Label: "findings",

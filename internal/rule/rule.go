@@ -74,6 +74,7 @@ var (
 	Rehashing         = declare("rehashing")
 	ReplicaWait       = declare("replica-wait")
 	Replication       = declare("replication")
+	ReplicaBacklog    = declare("replica-backlog")
 	ReplicationLag    = declare("replication-lag")
 	ResyncLoop        = declare("resync-loop")
 	RetryStorm        = declare("retry-storm")

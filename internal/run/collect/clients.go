@@ -17,11 +17,12 @@ import (
 // clientStats holds the client-side measurements of a run: operations, connection
 // pools, local caches, the proxy and the origin database behind the cache.
 type clientStats struct {
-	cl        *cluster.Cluster
-	workloads []Workload
-	window    sim.Window // that the counters of the groups cover
-	groups    []group    // operations of each workload
-	all       group      // operations of all workloads
+	cl         *cluster.Cluster
+	workloads  []Workload
+	window     sim.Window // that the counters of the groups cover
+	groups     []group    // operations of each workload
+	all        group      // operations of all workloads
+	background group      // flushes of buffered writes and refills of caches, for which no caller waits
 }
 
 func newClientStats(cl *cluster.Cluster, all []Workload, workloadOf []int) *clientStats {
@@ -42,6 +43,10 @@ func newClientStats(cl *cluster.Cluster, all []Workload, workloadOf []int) *clie
 			cs.groups[workloadOf[i]].stranded += stranded
 			cs.all.stranded += stranded
 		}
+	}
+	cs.background = group{latency: clientstats.NewHistogram(), stranded: cl.Stranded[wire.CacheWorkload]}
+	for _, r := range cl.Client.LocalCache.BackgroundRecorders() {
+		cs.background.add(r)
 	}
 	cs.addBackgroundRetries()
 	return cs

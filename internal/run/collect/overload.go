@@ -50,14 +50,15 @@ func finalLengthIfGrowing(cl *cluster.Cluster, samples []int, added uint64) int 
 // backlog keeps growing until the end of the run, or would if clients did not give up.
 func (r *Run) overloaded() bool {
 	return r.FallsBehind() || r.clients.growingWriteQueue() > 0 || r.queues.growingJobs(r.cl) > 0 ||
-		len(r.OverrunningJobs()) > 0
+		len(r.OverrunningJobs()) > 0 || len(r.LaggingReplicas()) > 0
 }
 
-// FallsBehind reports whether the latency of some workload, or of all together, keeps growing until the end of the
-// run, or would if clients did not give up.
+// FallsBehind reports whether the latency of some workload, of all together or of the clients' background commands
+// keeps growing until the end of the run, or would if clients did not give up.
 func (r *Run) FallsBehind() bool {
 	fallsBehind := func(g group) bool { return r.backlogGrows(&g) || r.clientsGiveUp(&g) || r.poolsExhausted(&g) }
-	return fallsBehind(r.clients.all) || slices.ContainsFunc(r.clients.groups, fallsBehind)
+	return fallsBehind(r.clients.all) || fallsBehind(r.clients.background) ||
+		slices.ContainsFunc(r.clients.groups, fallsBehind)
 }
 
 // backlogGrows reports whether the open-loop operations of a group pile up, either in the measured interval or since

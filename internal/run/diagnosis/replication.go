@@ -31,6 +31,21 @@ var (
 	}, detectEmptyRestart)
 
 	_ = define(Rule{
+		Name:  rule.ReplicaBacklog,
+		Title: "a replica that falls behind",
+		Area:  result.Topology,
+		Doc:   "a replica's lag keeps growing until the end of the run",
+	}, func(p *pass) {
+		if all := p.LaggingReplicas(); all != nil {
+			samples := p.cl.OffsetSamples[all[0]]
+			last := samples[len(samples)-1]
+			p.report(result.Failing, refs(p.nodeRef(all[0])),
+				"%s cannot keep up with the writes of its primary, and ends the run %s behind%s",
+				p.name(all[0]), size("lag", float64(last.Written-last.Applied)), others(len(all)-1))
+		}
+	})
+
+	_ = define(Rule{
 		Name:    rule.ReplicationLag,
 		Title:   "replication lag",
 		Area:    result.Topology,
