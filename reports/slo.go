@@ -34,13 +34,24 @@ func listDeciding(slo *result.SLO) string {
 	}
 	if slo.Verdict == result.Inconclusive {
 		for _, u := range slo.Unfinished {
-			all = append(all, fmt.Sprint(u.Kind, " ", u.Name, ", for which the run ends too early"))
+			all = append(all, describeUnfinished(u)+", for which the run ends too early")
 		}
 	}
 	if slo.NeededS > 0 {
 		return fmt.Sprintf("%s; try --duration %.0fs", text.List(all), slo.NeededS)
 	}
 	return text.List(all)
+}
+
+// describeUnfinished names an element of [result.SLO.Unfinished].
+func describeUnfinished(u result.Ref) string {
+	switch u.Kind {
+	case result.CommandRef:
+		return "a rare but slow " + u.Name
+	case result.NodeRef:
+		return "the resync of " + u.Name
+	}
+	return fmt.Sprint(u.Kind, " ", u.Name)
 }
 
 // describeMeasured returns the value of t in parentheses, with a leading space, or "" if it goes without saying.

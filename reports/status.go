@@ -40,7 +40,7 @@ func explainMiss(m result.Miss) string {
 	}
 	var parts []string
 	for _, u := range m.Unfinished {
-		parts = append(parts, fmt.Sprint(u.Kind, " ", u.Name))
+		parts = append(parts, describeUnfinished(u))
 	}
 	reason := "the run never reaches all that the file describes for " + text.List(parts)
 	if parts == nil {

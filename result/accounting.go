@@ -1,5 +1,11 @@
 package result
 
+import (
+	"slices"
+
+	"hotslot/internal/metric"
+)
+
 // Accounting says where the time went, why operations failed, and what the scenario's events did.
 type Accounting struct {
 	// Profile describes one run, because problems happen at different times and nodes in different
@@ -49,10 +55,26 @@ type EventRecord struct {
 	Trigger Trigger `json:"trigger,omitzero" seeds:"some"` // zero if it never began
 }
 
-// An Unfinished is an event, or a workload, for which a run ends too early.
+// An Unfinished is an event, a workload, a rare command or a replica for which a run ends too early.
 type Unfinished struct {
 	Subject Ref     `json:"subject"`
-	UntilS  float64 `json:"until_s" seeds:"max"` // time since the start of the run that it is likely to need
+	UntilS  float64 `json:"until_s" seeds:"max"`          // time since the start of the run that it is likely to need
+	CostUs  float64 `json:"cost_us,omitzero" seeds:"max"` // execution time of a command that was never sent
+}
+
+// Matters reports whether a run that leaves u unfinished cannot show that it meets the given objectives.
+func (u Unfinished) Matters(slo []Condition) bool {
+	switch u.Subject.Kind {
+	case CommandRef:
+		return slices.ContainsFunc(slo, func(c Condition) bool {
+			return c.Quantity.IsLatency() && c.IsExceededBy(u.CostUs)
+		})
+	case NodeRef:
+		return slices.ContainsFunc(slo, func(c Condition) bool {
+			return c.Quantity.Metric == metric.FullResyncs || c.Quantity.Metric == metric.PartialResyncs
+		})
+	}
+	return true
 }
 
 // A Period is a span of time, in seconds since the start of the run.

@@ -12,7 +12,7 @@ type SLO struct {
 	// is unfinished. It is empty for a strategy that was not run.
 	Verdict    Verdict     `json:"verdict,omitzero"`
 	Thresholds []Threshold `json:"thresholds"` // the scenario's own, followed by the defaults
-	// Unfinished lists the events and workloads for which some run ended too early.
+	// Unfinished lists the events, workloads, commands and replicas for which some run ended too early.
 	Unfinished []Ref `json:"unfinished,omitempty"`
 	// NeededS is a duration in seconds that should be enough, if the verdict is inconclusive for lack of time.
 	NeededS float64 `json:"needed_duration_s,omitzero"`

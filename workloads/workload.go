@@ -131,18 +131,28 @@ func (w *Workload) StoredBytes(key int) int64 {
 // is the run-wide ID of the workload's first key. If the workload describes a script, its
 // operations refer to it by the number first/MaxLoads + 1.
 func (w *Workload) Loads(seed uint64, first int, base wire.Key) []Load {
-	o := sourceBase{
-		seed:       seed,
-		load:       first,
-		firstKey:   base,
-		keys:       w.keys,
-		valueBytes: uint32(w.spec.ValueSize),
-		spec:       &w.spec,
-	}
+	o := w.newSourceBase(seed, first, base)
 	if w.spec.Workers > 0 && w.spec.ConsumerProtocol() != nil {
 		return []Load{w.consumerLoad(o, queue.NoProducer)}
 	}
 	return w.spec.Kind.Info().loads(w, o)
+}
+
+// MixOps returns an operation on the first key for each command of [Spec.Mix]. Its arguments are those of
+// [Workload.Loads].
+func (w *Workload) MixOps(first int, base wire.Key) []wire.Op {
+	ops := make([]wire.Op, min(len(w.mix), len(w.spec.Mix)))
+	o := w.newSourceBase(0, first, base)
+	for i := range ops {
+		o.initOp(&ops[i], 0, w.mix[i].command, 1)
+		o.setKey(&ops[i], 0)
+	}
+	return ops
+}
+
+func (w *Workload) newSourceBase(seed uint64, load int, base wire.Key) sourceBase {
+	return sourceBase{seed: seed, load: load, firstKey: base, keys: w.keys, valueBytes: uint32(w.spec.ValueSize),
+		spec: &w.spec}
 }
 
 // newLoad returns an open-loop or closed-loop load for source, as the spec requires.

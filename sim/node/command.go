@@ -147,12 +147,8 @@ func (n *Node) commandCost(m *wire.Message) time.Duration {
 		return costs.Commands[wire.PING].Base
 	case m.Command == wire.SYNCSLOTS:
 		return costs.Commands[wire.PING].Base + m.ExecTime
-	case m.Command.Complexity() == wire.Constant:
-		mean = n.db.baseCost(m)
-	case m.Command.HasKeys():
-		mean = n.db.variableCost(m)
 	default:
-		mean = n.db.keyspaceCost(m, n.router.view, n.router.shard)
+		mean = n.dataCost(m)
 	}
 	if n.env.threading.mode != singleThreaded {
 		mean = max(0, mean-n.io.savings(m, &n.conns))
@@ -167,6 +163,25 @@ func (n *Node) commandCost(m *wire.Message) time.Duration {
 		mean += n.db.keys.RehashStep()
 	}
 	return costs.Sample(m.Command, mean+askingCost(costs, m), n.costRandom, m.DrawIndex())
+}
+
+// dataCost returns the mean execution time of a command on the node's data, apart from [database.elementCost].
+func (n *Node) dataCost(m *wire.Message) time.Duration {
+	switch {
+	case m.Command.Complexity() == wire.Constant:
+		return n.db.baseCost(m)
+	case m.Command.HasKeys():
+		return n.db.variableCost(m)
+	}
+	return n.db.keyspaceCost(m, n.router.view, n.router.shard)
+}
+
+// MeanCost returns the mean time that the node would take to execute op, which has one key, on its data as it is now.
+// Call it only after the run, because pricing a deletion gives the background thread work.
+func (n *Node) MeanCost(op wire.Op) time.Duration {
+	m := &wire.Message{Command: op.Command, Key: op.Key, Slot: op.Slot, Keys: 1, Arg: op.Count,
+		Size: int64(op.ValueBytes)}
+	return n.dataCost(m) + n.db.elementCost(m)
 }
 
 // askingCost returns the cost of the ASKING command that precedes m, if there is one.

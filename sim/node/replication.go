@@ -400,6 +400,9 @@ func (n *Node) CutReplication(now sim.Time, d time.Duration) {
 // InSync reports whether the node is a primary, or a replica with master_link_status:up.
 func (n *Node) InSync() bool { return n.repl.state.Primary || n.repl.state.InSync() }
 
+// AwaitsResync reports whether the node is a replica whose next resynchronization has not begun.
+func (n *Node) AwaitsResync() bool { return n.repl.state.AwaitsResync() }
+
 // ReadsStream reports whether the node is awake and still reads from the given
 // generation of its link to primary.
 func (n *Node) ReadsStream(primary sim.ActorID, conn uint32) bool {

@@ -18,7 +18,7 @@ const settling = 0.05
 // spare is the factor by which an estimate of the time that a run needs errs on the long side.
 const spare = 1.25
 
-// unfinished returns the workloads and events for which the run ends too early.
+// unfinished returns everything for which the run ends too early.
 func (r *Run) unfinished() (all []result.Unfinished) {
 	add := func(kind result.RefKind, name string, until float64) {
 		if until > 0 {
@@ -32,6 +32,38 @@ func (r *Run) unfinished() (all []result.Unfinished) {
 	for i, e := range r.cl.Config.Events {
 		if !e.IsRepeat {
 			add(result.EventRef, e.Name, r.timeForEvent(i))
+		}
+	}
+	for i, n := range r.cl.Nodes {
+		if r.cl.RunningPrimaryOf(n) != nil && n.AwaitsResync() {
+			add(result.NodeRef, r.cl.NodeName(i), r.timeToComplete(r.cl.Span.To, 0))
+		}
+	}
+	return append(all, r.unsentCommands()...)
+}
+
+// unsentCommands returns the commands of a mix that the run has not measured. A much faster call of the same command,
+// as on the smaller keys of another workload, does not count.
+func (r *Run) unsentCommands() (all []result.Unfinished) {
+	const calls = 10 // to expect in a run that is long enough
+	for i, w := range r.clients.workloads {
+		started := float64(r.clients.groups[i].Started)
+		for j, op := range w.MixOps(i*workloads.MaxLoads, w.First) {
+			expected := started * w.Spec.Mix[j].Share
+			if expected == 0 || expected >= 2*calls {
+				continue
+			}
+			var cost, longest time.Duration
+			for _, n := range r.cl.Nodes {
+				cost = max(cost, n.MeanCost(op))
+				longest = max(longest, n.Usage().Calls[op.Command].Longest)
+			}
+			if longest >= cost/2 {
+				continue
+			}
+			subject := result.Ref{Kind: result.CommandRef, Name: r.cl.Config.Costs.CommandName(op.Command)}
+			until := seconds(r.cl.Span.From) + MeasuredSeconds(r.cl)*calls/expected
+			all = append(all, result.Unfinished{Subject: subject, UntilS: until, CostUs: micros(cost)})
 		}
 	}
 	return all

@@ -27,7 +27,14 @@ func (e *experiment) judgeSLO(s *result.Strategy, settings *scenario.Settings, p
 	// The time that the runs need in all and for their events, in seconds since their start.
 	until, lastEvent := 0.0, 0.0
 	if !e.scenario.IsExcerpt() {
+		var objectives []result.Condition
+		for _, t := range e.scenario.SLOOf(s.Name) {
+			objectives = append(objectives, t.Condition)
+		}
 		for _, u := range s.Accounting.Unfinished {
+			if !u.Matters(objectives) {
+				continue
+			}
 			slo.Unfinished = append(slo.Unfinished, u.Subject)
 			until = max(until, u.UntilS)
 			if u.Subject.Kind == result.EventRef {
