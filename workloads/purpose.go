@@ -1,5 +1,7 @@
 package workloads
 
+import "slices"
+
 // A Purpose says what the application uses a workload's keys for. It is declared in the scenario,
 // and never inferred from key names or commands. The empty value means that it is unknown.
 type Purpose string
@@ -38,3 +40,6 @@ var Needs = map[Purpose][]Guarantee{
 	PurposeQueue:        {FreshReads, Retention, Durability},
 	PurposeLock:         {FreshReads, WholeKeys, WholeCollections, Retention, Durability},
 }
+
+// NeedsRetention reports whether keys with purpose p must not be evicted.
+func (p Purpose) NeedsRetention() bool { return slices.Contains(Needs[p], Retention) }

@@ -937,6 +937,12 @@ var (
 		Name: "evicted_keys", Label: "evicted keys",
 		Topic: AboutKeys, Span: Counted, Common: true, Compare: Comparison{Scale: coarse, Resolution: 100},
 	})
+	EvictedNeeded = define(Info{
+		Name: "evicted_keys.needed", Label: "evicted keys that must be kept",
+		Topic: AboutKeys, Span: WholeRun,
+		Description: "evicted keys whose purpose requires that they are kept: in the run or, if that is more, " +
+			"those that cannot fit within 24 hours",
+	})
 	LFUCounterMax = define(Info{
 		Name: "lfu.counter.max", Label: "highest LFU access counter at the end of the run",
 		Topic:        AboutKeys,

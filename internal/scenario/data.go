@@ -238,6 +238,7 @@ func (s *Settings) KeySet(group []*Workload) cluster.KeySet {
 		hasSize = hasSize || w.TotalSize > 0 || w.BasisName != ""
 		isRecorded := w.Recording != nil || s.ApplicationOf(w.Name) != nil
 		hasUnknownWrites = hasUnknownWrites || writes && isJob || isRecorded || w.Polls()
+		set.MustBeKept = set.MustBeKept || w.Purpose.NeedsRetention()
 		set.Expires = set.Expires || !w.TTL.IsZero()
 		set.IsSequential = set.IsSequential || writes && (isJob || w.Popularity.Kind == "sequential")
 		set.HasWeightedTags = set.HasWeightedTags || len(w.TagWeights) > 0

@@ -121,6 +121,7 @@ func defaultSLO(s *Settings, strategy string) (all []threshold.Threshold) {
 	keepsLists := slices.ContainsFunc(s.Workloads, func(w Workload) bool {
 		return w.Purpose != workloads.PurposeCache && (w.Resizes() || w.Consumers > 0)
 	})
+	keepsKeys := slices.ContainsFunc(s.Workloads, func(w Workload) bool { return w.Purpose.NeedsRetention() })
 	movesSlots := slices.ContainsFunc(s.Events, func(e fault.Event) bool { return e.MovesSlots() })
 	hasSubscribers := MissingSetting(metric.AboutPubSub, s) == ""
 
@@ -154,6 +155,7 @@ func defaultSLO(s *Settings, strategy string) (all []threshold.Threshold) {
 	add(hasFault, metric.RecoveryTime, "< 60s")
 	add(movesSlots && s.Cluster.HasSlots(), metric.MigrationFailed, "== 0")
 	add(s.Node.Maxmemory > 0 && !cannotEvict && keepsLists, metric.ListEvicted, "== 0")
+	add(s.Node.Maxmemory > 0 && !cannotEvict && keepsKeys, metric.EvictedNeeded, "== 0")
 	add(s.hasConsumers(), metric.QueueDropped, "== 0")
 	add(hasSubscribers && !hasOutage, metric.PubSubLossRate, "< 0.1%")
 	add(hasSubscribers, metric.OutputBuffersGrowing, "== 0")
@@ -174,7 +176,8 @@ func (s *Settings) returnsEmpty(e fault.Event) bool {
 func defaultObjectives(stated []threshold.Threshold, st *Strategy) (all []threshold.Threshold) {
 	covers := func(t, d threshold.Threshold) bool {
 		t.Quantity.OutsideOutages = d.Quantity.OutsideOutages
-		return t.Quantity.Equal(d.Quantity)
+		allowsEviction := t.Caps(metric.EvictedKeys) && !t.IsExceededBy(1)
+		return t.Quantity.Equal(d.Quantity) || allowsEviction && d.Caps(metric.EvictedNeeded)
 	}
 	isCovered := func(d threshold.Threshold) bool {
 		return slices.ContainsFunc(stated, func(t threshold.Threshold) bool { return covers(t, d) })

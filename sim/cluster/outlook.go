@@ -19,9 +19,10 @@ type KeySet struct {
 	// Stated is the share of the keys that are known to exist today. No projection falls below it.
 	Stated float64
 	// Settles reports whether the run starts with only the keys that the writes keep alive, if anything writes them.
-	Settles  bool
-	Expires  bool    // a workload or the origin gives the keys a TTL
-	MaxBytes float64 // mean size at which its collections stop growing, or 0
+	Settles    bool
+	Expires    bool    // a workload or the origin gives the keys a TTL
+	MustBeKept bool    // their purpose does not allow eviction
+	MaxBytes   float64 // mean size at which its collections stop growing, or 0
 	// AddedBytes is the mean growth from a command that adds elements. It is 0 unless the rate of those commands is
 	// known and none removes elements.
 	AddedBytes float64
@@ -46,6 +47,8 @@ type setOutlook struct {
 	grown   float64 // by how much its collections have grown in the run
 	added   float64 // by how much they grow per second according to [KeySet.AddedBytes]
 	limit   float64 // to which they can grow
+
+	neededKeys, keyBytes float64 // the most keys that must be kept, and their mean size at the start
 }
 
 // A classOutlook holds the size of a primary's keys in one class, and of those that exist at the start.
@@ -58,25 +61,45 @@ type classOutlook struct {
 // and the part that cannot be evicted. After the run, the collections grow by the given bytes per second, or by what
 // their writes add if that is more.
 func (o *Outlook) Needed(seconds, growth float64) (all, kept float64) {
-	grown := 0.0
-	for _, s := range o.sets {
-		grown += s.grown
-	}
 	all, kept = o.overhead+o.extra, o.extra
 	for _, s := range o.sets {
-		bytes := 0.0
-		for _, c := range s.classes {
-			bytes += float64(c.all * c.Keys(c.initial/c.all, seconds))
-		}
-		if s.grown > 0 || s.added > 0 {
-			rate := max(s.added, growth*s.grown/max(1, grown))
-			bytes = min(s.limit, s.today+float64(rate*max(0, seconds-o.end)))
-		}
-		all += max(s.today, bytes)
-		kept += float64(s.kept * max(s.today, bytes))
+		bytes := o.bytesOf(&s, seconds, growth)
+		all += bytes
+		kept += float64(s.kept * bytes)
 	}
 	// The overhead goes with the keys.
 	return all, kept + float64(o.overhead*(kept-o.extra)/max(1, all-o.overhead-o.extra))
+}
+
+// bytesOf returns the part of [Outlook.Needed] that belongs to s.
+func (o *Outlook) bytesOf(s *setOutlook, seconds, growth float64) (bytes float64) {
+	for _, c := range s.classes {
+		bytes += float64(c.all * c.Keys(c.initial/c.all, seconds))
+	}
+	if s.grown > 0 || s.added > 0 {
+		grown := 0.0
+		for _, other := range o.sets {
+			grown += other.grown
+		}
+		rate := max(s.added, growth*s.grown/max(1, grown))
+		bytes = min(s.limit, s.today+float64(rate*max(0, seconds-o.end)))
+	}
+	return max(s.today, bytes)
+}
+
+// KeysAtRisk returns the keys that must be kept although the policy can evict them, and how many of them exceed a limit
+// in bytes even if all others are evicted first. The other arguments are those of [Outlook.Needed].
+func (o *Outlook) KeysAtRisk(seconds, growth, limit float64) (keys, displaced float64) {
+	bytes := 0.0
+	for _, s := range o.sets {
+		if s.neededKeys > 0 {
+			evictable := float64((1 - s.kept) * o.bytesOf(&s, seconds, growth))
+			bytes += evictable
+			keys += min(s.neededKeys, evictable/s.keyBytes)
+		}
+	}
+	_, kept := o.Needed(seconds, growth)
+	return keys, keys * min(1, max(0, kept+bytes-limit)/max(1, bytes))
 }
 
 // DataBytes returns the memory that node i uses for data now, or 0 if maxmemory is not set.
@@ -212,6 +235,9 @@ func (cl *Cluster) projectSet(set *KeySet, turnover *cache.Turnover, owners []in
 		s.classes = slices.DeleteFunc(t.classes, func(c classOutlook) bool { return c.all == 0 })
 		if start.Resizes(set.First) {
 			s.grown, s.added = max(0, t.live-t.initial), t.adds*set.AddedBytes
+		}
+		if set.MustBeKept && t.keys > 0 {
+			s.neededKeys, s.keyBytes = t.keys*set.Weight(), max(1, t.all/t.keys)
 		}
 		if set.MaxBytes > 0 {
 			s.limit = set.MaxBytes * set.Weight() * t.keys

@@ -53,6 +53,8 @@ type projection struct {
 	// Seconds since the start of the run until the data reaches maxmemory, and until the part that cannot be
 	// evicted does. They are +Inf if that never happens.
 	fullAt, rejectsAt float64
+	// Keys at the horizon that must be kept but that the policy can evict, and those of them that cannot fit.
+	atRisk, displaced float64
 }
 
 // project returns the projection of each node.
@@ -68,6 +70,7 @@ func (r *Run) project() []projection {
 		p := &all[i]
 		p.needed, _ = o.Needed(metric.Horizon.Seconds(), growth)
 		p.used = min(p.needed+o.Table, max(limit, o.Used))
+		p.atRisk, p.displaced = o.KeysAtRisk(metric.Horizon.Seconds(), growth, limit)
 		p.fullAt = firstTime(func(seconds float64) bool {
 			needed, _ := o.Needed(seconds, growth)
 			return needed+o.Table > limit
@@ -113,6 +116,33 @@ func evictsLater(q *query) bool {
 		func(p projection) bool {
 			return seconds(q.cl.Span.From) < p.fullAt && p.fullAt < min(p.rejectsAt, metric.Horizon.Seconds())
 		})
+}
+
+func evictedNeeded(q *query) float64 {
+	evicted := 0.0
+	for _, set := range q.cl.Config.KeySets {
+		if !set.MustBeKept || q.cl.Meter.Evicted == nil {
+			continue
+		}
+		for _, isEvicted := range q.cl.Meter.Evicted[set.First:set.End] {
+			evicted += indicator(isEvicted)
+		}
+	}
+	return max(evicted, math.Ceil(sum(q.nodes.each(q.run.DisplacedKeys))))
+}
+
+// DisplacedKeys returns how many of the keys that must be kept node i has to evict within [metric.Horizon].
+func (r *Run) DisplacedKeys(i int) float64 { return r.projections[i].displaced }
+
+// mayEvictNeeded reports whether a primary with such keys fills up, and the run does not show what it then evicts.
+func mayEvictNeeded(q *query) bool {
+	for i, p := range q.run.projections {
+		fillsUp := p.fullAt < metric.Horizon.Seconds()
+		if fillsUp && p.atRisk > 0 && p.displaced == 0 && q.nodes.usage(i).Evictions.Count == 0 {
+			return true
+		}
+	}
+	return false
 }
 
 // FullestContainer returns the node whose data and copy-on-write memory add up to the most, and both amounts in

@@ -541,6 +541,7 @@ var evaluations = map[metric.ID]evaluation{
 		value:     sumCounters(func(c *serverstats.Counters) float64 { return float64(c.Evictions.Count) }),
 		truncated: evictsLater,
 	},
+	metric.EvictedNeeded: {value: evictedNeeded, truncated: mayEvictNeeded},
 	metric.LFUCounterMax: {value: func(q *query) float64 {
 		return largest(q.nodes.eachRunning(func(i int) float64 {
 			n := q.cl.Nodes[i]

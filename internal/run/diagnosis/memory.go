@@ -51,7 +51,7 @@ var (
 		Name:      rule.EvictedData,
 		Title:     "evicted data",
 		Area:      result.NodeMemory,
-		Metrics:   []metric.ID{metric.ListEvicted},
+		Metrics:   []metric.ID{metric.ListEvicted, metric.EvictedNeeded},
 		Explains:  []result.Rule{rule.Eviction},
 		Indicator: metric.EvictedKeys,
 		Doc:       "a node evicts lists, or keys whose purpose requires that they are kept",
@@ -253,7 +253,6 @@ func detectEvictedData(p *pass) {
 	node, _, _ := p.highest(func(i int) float64 { return float64(p.usage(i).Evictions.Count) })
 	for i, w := range p.Workloads() {
 		purpose := w.Spec.Purpose
-		isNeeded := slices.Contains(workloads.Needs[purpose], workloads.Retention)
 		switch {
 		case !p.HasEvictedKeys(w):
 		case elements > 0 && purpose != workloads.PurposeCache && p.cl.Nodes[0].DB().IsList(w.First):
@@ -261,12 +260,17 @@ func detectEvictedData(p *pass) {
 				"so the cluster loses %s",
 				policy, count("elements", elements, "list element")).describeData(p, node)
 			return
-		case isNeeded:
+		case purpose.NeedsRetention():
 			p.report(result.DataLoss, refs(p.workloadRef(i)),
 				"at maxmemory, the %s policy evicts keys of workload %s, which is a %s",
 				policy, w.Spec.Name, purpose).describeData(p, node)
 			return
 		}
+	}
+	if node, keys, _ := p.highest(p.DisplacedKeys); keys > 0 {
+		p.report(result.DataLoss, refs(p.nodeRef(node)),
+			"the keys that must be kept outgrow the memory of %s, so the %s policy evicts some of them",
+			p.name(node), policy).describeData(p, node)
 	}
 }
 
