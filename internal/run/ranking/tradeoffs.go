@@ -27,7 +27,9 @@ func (c comparison) tradeOffs() []result.TradeOff {
 		}
 	}
 	add(result.Machines, float64(s.Cost.Machines-ref.Cost.Machines))
-	add(result.FewerReplicas, float64(ref.Cost.Replicas-s.Cost.Replicas))
+	if s.Cost.Replicas > 0 { // Giving up the last one is a caveat.
+		add(result.FewerReplicas, float64(ref.Cost.Replicas-s.Cost.Replicas))
+	}
 	add(result.Proxies, float64(s.Cost.Proxies-ref.Cost.Proxies))
 	add(result.IOThreads, float64(s.Cost.IOThreads-ref.Cost.IOThreads))
 	add(result.ClientProcesses, float64(s.Client.Processes-ref.Client.Processes))

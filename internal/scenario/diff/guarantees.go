@@ -76,7 +76,7 @@ func (v sides) caveats(chosen patch.Patch) (all result.Caveats) {
 	for _, price := range v.prices(chosen) {
 		all, everywhere = all.With(price.Caveat), append(everywhere, price.GivesUp)
 	}
-	all = all.With(v.lessData(chosen)...)
+	all = all.With(v.lessData(chosen)...).With(v.lostFailover())
 	for _, without := range withoutGuarantee {
 		g := without.Guarantee
 		var unknown []string
@@ -105,6 +105,20 @@ func (v sides) caveats(chosen patch.Patch) (all result.Caveats) {
 		all = all.With(result.Caveat{Kind: without.Kind, Text: "only if " + subject + " " + predicate})
 	}
 	return all
+}
+
+// lostFailover returns the caveat of a change that takes the last replica from a primary, or the zero Caveat.
+func (v sides) lostFailover() result.Caveat {
+	was, is := v.before.Cluster.Replicas, v.after.Cluster.Replicas
+	if was.Max() > 0 && is.Max() == 0 {
+		return priced(result.DataRisk, "no replicas, so no failover").Caveat
+	}
+	for i := range v.after.Cluster.Primaries {
+		if is.Of(i) == 0 && was.Of(min(i, v.before.Cluster.Primaries-1)) > 0 {
+			return priced(result.DataRisk, fmt.Sprintf("no replica for primary %d, so no failover", i)).Caveat
+		}
+	}
+	return result.Caveat{}
 }
 
 // lessData returns a condition for each workload that is chosen to have less data, because no run can check that the
