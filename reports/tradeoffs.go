@@ -111,7 +111,11 @@ func formatTradeOff(c result.TradeOff) string {
 	case result.EvictedKeys:
 		return text.PerSecond.Short(n) + " evictions"
 	case result.StaleReads:
-		return fmt.Sprintf("%s stale reads (%s old)", text.Percent(n), text.Micros.Short(c.AgeUs))
+		reads := "stale reads"
+		if c.Subject != "" {
+			reads += " in " + c.Subject
+		}
+		return fmt.Sprintf("%s %s (%s old)", text.Percent(n), reads, text.Micros.Short(c.AgeUs))
 	case result.BufferedWrites:
 		return "a client crash loses up to " + text.Micros.Short(n) + " of writes"
 	case result.LostDurability:

@@ -341,7 +341,9 @@ type Workload struct {
 	// that unit if the keys are collections, such as "field"
 	WorkUnit string `json:"work_unit,omitzero"`
 	// share of the operations that clients refuse without asking a node
-	Refused float64 `json:"refused,omitzero"`
+	Refused   float64 `json:"refused,omitzero"`
+	StaleRate float64 `json:"stale_rate,omitzero"`   // share of its reads that returned stale data
+	StaleAge  float64 `json:"stale_age_us,omitzero"` // mean age of those
 	// mean TTL that its commands set; 0 if there is none
 	TTL   float64 `json:"ttl_s,omitzero" seeds:"first"`
 	Queue *Queue  `json:"queue,omitempty"` // nil unless the workload has consumers

@@ -35,7 +35,7 @@ const (
 	Invalidations  TradeOffKind = "invalidations"   // messages per second
 	DatabaseReads  TradeOffKind = "database-reads"  // reads per second
 	EvictedKeys    TradeOffKind = "evicted-keys"    // keys per second
-	StaleReads     TradeOffKind = "stale-reads"     // share of reads
+	StaleReads     TradeOffKind = "stale-reads"     // share of a workload's reads
 	LostDurability TradeOffKind = "lost-durability" // decrease in Cost.Durability
 	// longest time that a client holds an acknowledged write, in µs
 	BufferedWrites  TradeOffKind = "buffered-writes"

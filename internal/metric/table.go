@@ -264,23 +264,23 @@ var (
 
 	StaleRate = define(Info{
 		Name: "stale.rate", Label: "stale reads",
-		Topic: AboutStaleness, Unit: Share, Span: Counted, Common: true,
+		Topic: AboutStaleness, Selectors: byWorkload, Unit: Share, Span: Counted, Common: true,
 		Description:  "share of key reads that returned a stale value",
 		NeedsAllKeys: true,
 	})
 	StaleCount = define(Info{
 		Name: "stale.count", Label: "key reads that returned a stale value",
-		Topic: AboutStaleness, Span: Counted,
+		Topic: AboutStaleness, Selectors: byWorkload, Span: Counted,
 		NeedsAllKeys: true,
 	})
 	StaleAge = define(Info{
 		Name: "stale.age", Label: "mean age of the stale values that were read",
-		Topic: AboutStaleness, Unit: Micros, Span: Counted,
+		Topic: AboutStaleness, Selectors: byWorkload, Unit: Micros, Span: Counted,
 		NeedsAllKeys: true,
 	})
 	StaleAgeMax = define(Info{
 		Name: "stale.age.max", Label: "age of the stalest read",
-		Topic: AboutStaleness, Unit: Micros, Span: Counted,
+		Topic: AboutStaleness, Selectors: byWorkload, Unit: Micros, Span: Counted,
 		Description:  "age of the oldest stale value read from a local cache",
 		NeedsAllKeys: true,
 	})

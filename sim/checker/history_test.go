@@ -241,7 +241,7 @@ func (r *trial) read(node int) {
 	if r.model.moved[key] {
 		return
 	}
-	r.Read(r.now, sim.ActorID(node), key)
+	r.Read(r.now, sim.ActorID(node), 0, key)
 	r.model.read(r.now, node, key)
 }
 
@@ -305,8 +305,8 @@ func (r *trial) compare() {
 			r.LostKeys, sum,
 			total, keys)
 	}
-	if r.Stale != uint64(r.model.stale) || r.StaleAge != r.model.age {
-		r.Fatalf("at %d: Stale, StaleAge = %d, %d; want %d, %d", r.now, r.Stale, r.StaleAge, r.model.stale, r.model.age)
+	if c := r.StaleWindows.In(r.measured)[0]; c.Stale != uint64(r.model.stale) || c.StaleAge != r.model.age {
+		r.Fatalf("at %d: Stale, StaleAge = %d, %d; want %d, %d", r.now, c.Stale, c.StaleAge, r.model.stale, r.model.age)
 	}
 	if r.Imprecise+r.Unresolved > 0 {
 		r.Fatalf("Imprecise, Unresolved = %d, %d; want 0, 0", r.Imprecise, r.Unresolved)

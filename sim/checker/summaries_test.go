@@ -112,9 +112,10 @@ func TestStaleReadsOfManyMovedKeys(t *testing.T) {
 		l.Restored(at, target, key, offset, source)
 		l.Applied(replica, offset)
 		l.Wrote(at, target, key, offset+1)
-		l.Read(at, replica, key)
+		l.Read(at, replica, 0, key)
 	}
-	if remembered := len(l.shards[1].lastWrite); l.Stale != keys || remembered > keys/2 {
-		t.Errorf("Stale = %d, want %d; index has %d keys, want at most half", l.Stale, keys, remembered)
+	stale := l.StaleWindows.In(l.measured)[0].Stale
+	if remembered := len(l.shards[1].lastWrite); stale != keys || remembered > keys/2 {
+		t.Errorf("Stale = %d, want %d; index has %d keys, want at most half", stale, keys, remembered)
 	}
 }

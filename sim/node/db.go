@@ -199,7 +199,7 @@ func (db *database) lookupKeyRead(at sim.Time, op wire.OpID, k wire.KeyRef, obse
 			db.expireIfNeeded(at, k.Key) // The deletion is not charged.
 		}
 	case observe:
-		p.env.Observer.Read(at, p.id, k.Key)
+		p.env.Observer.Read(at, p.id, op, k.Key)
 	}
 	return found
 }

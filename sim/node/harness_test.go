@@ -393,7 +393,7 @@ func (h *harness) Resynced(at sim.Time, node, from sim.ActorID) {
 func (h *harness) Erased(at sim.Time, node sim.ActorID) { h.logf(at, "node %d: data erased", node) }
 
 func (*harness) Wrote(sim.Time, sim.ActorID, wire.Key, *wire.Message)          {}
-func (*harness) Read(sim.Time, sim.ActorID, wire.Key)                          {}
+func (*harness) Read(sim.Time, sim.ActorID, wire.OpID, wire.Key)               {}
 func (*harness) Copied(sim.Time, sim.ActorID, wire.Key, uint32) uint32         { return 1 }
 func (*harness) Restored(sim.Time, sim.ActorID, wire.Key, uint64, sim.ActorID) {}
 func (*harness) Removed(sim.Time, sim.ActorID, wire.Key, uint64)               {}

@@ -49,8 +49,9 @@ type Counters struct {
 	IOThreadBusy  time.Duration // total busy time of the I/O threads
 	ResidenceTime time.Duration // total time from the arrival of a request to the departure of its reply
 
-	Calls  [wire.NumCommands]CallUsage // executed commands, by type
-	Misses uint64                      // lookups of missing keys (keyspace_misses)
+	Calls   [wire.NumCommands]CallUsage // executed commands, by type
+	Lookups [wire.MaxWorkloads]uint64   // keys that were read, by the workload number in the operation's ID
+	Misses  uint64                      // lookups of missing keys (keyspace_misses)
 
 	Expirations     CallUsage // one call per expired key
 	Evictions       CallUsage // one call per evicted key
@@ -146,9 +147,14 @@ func (u *Usage) RecordCommand(at sim.Time, m *wire.Message) {
 	} else if at < u.meter.From && m.Command.HasKeys() {
 		u.meter.early.add(m.Slot, m.ExecTime)
 	}
+	c := m.Command
+	isLookup := c.HasKeys() && !c.Publishes() && (!c.Writes() || c.Shrinks())
 	for _, w := range u.Windows {
 		if w.Contains(at) {
 			w.Counters.Commands++
+			if isLookup {
+				w.Counters.Lookups[m.ID.Workload()] += uint64(m.Keys)
+			}
 			call := &w.Counters.Calls[m.Command]
 			call.add(m.ExecTime, m.Key, m.Keys)
 			call.Work -= max(0, m.ExecTime-at.Sub(w.From)) // The command may have started before the window.

@@ -161,14 +161,25 @@ func (cs *clientStats) offeredLoad(g *group) float64 {
 	return n / MeasuredSeconds(cs.cl)
 }
 
-// staleReads returns the number of stale values read. One MGET can return several.
-func (cs *clientStats) staleReads() float64 {
-	return float64(cs.cl.History.StaleWindows.In(cs.window).Stale + cs.all.Stale)
+// loadsOf returns the range of workload numbers in the IDs of the named workload's operations, or that of all.
+func (cs *clientStats) loadsOf(name string) (first, end int) {
+	if i := slices.IndexFunc(cs.workloads, func(w Workload) bool { return w.Spec.Name == name }); i >= 0 {
+		return i * workloads.MaxLoads, (i + 1) * workloads.MaxLoads
+	}
+	return 0, wire.MaxWorkloads
 }
 
-func (cs *clientStats) meanStaleAge() float64 {
-	atNodes := cs.cl.History.StaleWindows.In(cs.window).StaleAge
-	return ratio(micros(atNodes)+float64(1e6*cs.all.StaleSeconds), cs.staleReads())
+// staleReads returns the number of stale values that the named workload or all have read, and their total age in
+// microseconds. One MGET can return several.
+func (cs *clientStats) staleReads(name string) (count, age float64) {
+	g := cs.of(name)
+	first, end := cs.loadsOf(name)
+	n, atNodes := g.Stale, time.Duration(0)
+	for _, c := range cs.cl.History.StaleWindows.In(cs.window)[first:end] {
+		n += c.Stale
+		atNodes += c.StaleAge
+	}
+	return float64(n), micros(atNodes) + float64(1e6*g.StaleSeconds)
 }
 
 func (cs *clientStats) utilization() float64 { return cs.cl.Client.Processors.Utilization() }

@@ -91,6 +91,8 @@ func (m meter) fillWorkload(w *result.Workload) {
 	w.CommandsPerRead = m.orZero(metric.CommandsPerRead)
 	w.CommandsPerWrite = m.orZero(metric.CommandsPerWrite)
 	w.Work = m.orZero(metric.Work)
+	w.StaleRate = m.orZero(metric.StaleRate)
+	w.StaleAge = m.orZero(metric.StaleAge)
 	w.Refused = m.orZero(metric.RefusedRate)
 	w.Errors.Rate = m.orZero(metric.ErrorsRate)
 }

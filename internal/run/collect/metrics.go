@@ -194,17 +194,18 @@ var evaluations = map[metric.ID]evaluation{
 
 	// Stale reads and lost writes.
 	metric.StaleRate: {
-		value:       func(q *query) float64 { return q.clients.staleReads() / allLookups(q) },
+		value:       func(q *query) float64 { return staleReads(q) / allLookups(q) },
 		denominator: allLookups,
 	},
-	metric.StaleCount: {value: func(q *query) float64 { return q.clients.staleReads() }},
+	metric.StaleCount: {value: staleReads},
 	metric.StaleAge: {
-		value: func(q *query) float64 { return q.clients.meanStaleAge() },
-		denominator: func(q *query) float64 {
-			return q.clients.staleReads()
+		value: func(q *query) float64 {
+			count, age := q.clients.staleReads(q.Selector["workload"])
+			return age / count
 		},
+		denominator: staleReads,
 	},
-	metric.StaleAgeMax: {value: func(q *query) float64 { return micros(q.clients.all.StaleMax) }},
+	metric.StaleAgeMax: {value: func(q *query) float64 { return micros(q.ops.StaleMax) }},
 	metric.LostWrites:  {value: func(q *query) float64 { return float64(q.cl.LostWrites()) }},
 	metric.LostKeys:    {value: func(q *query) float64 { return float64(q.cl.LostKeys()) }},
 	metric.CounterLost: {value: func(q *query) float64 {
@@ -694,7 +695,19 @@ func allCommands(q *query) float64 { return sum(q.nodes.each(q.nodes.commands)) 
 func keysRead(q *query) float64 { return float64(q.ops.Ops[wire.ReadOp] + q.ops.FurtherKeys) }
 
 func allLookups(q *query) float64 {
-	return nodeLookups(q) + float64(q.clients.all.Hits+q.clients.all.Coalesced)
+	first, end := q.clients.loadsOf(q.Selector["workload"])
+	keys := q.ops.Hits + q.ops.Coalesced
+	for i := range q.cl.Nodes {
+		for _, n := range q.nodes.counters(i).Lookups[first:end] {
+			keys += n
+		}
+	}
+	return float64(keys)
+}
+
+func staleReads(q *query) float64 {
+	count, _ := q.clients.staleReads(q.Selector["workload"])
+	return count
 }
 
 func pooledConnections(q *query) float64 { _, open := q.cl.Caller.DialStats(); return float64(open) }

@@ -104,10 +104,8 @@ func (ns *nodeStats) memory(i int) float64 { return ns.cl.Outlooks[i].Used }
 // lookups returns the number of key lookups for reads on node i (keyspace_hits plus
 // keyspace_misses).
 func (ns *nodeStats) lookups(i int) (keys float64) {
-	for c := range wire.NumCommands {
-		if c.HasKeys() && !c.Publishes() && (!c.Writes() || c.Shrinks()) {
-			keys += float64(ns.counters(i).Calls[c].TotalKeys)
-		}
+	for _, n := range &ns.counters(i).Lookups {
+		keys += float64(n)
 	}
 	return keys
 }

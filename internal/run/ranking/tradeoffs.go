@@ -59,14 +59,26 @@ func (c comparison) tradeOffs() []result.TradeOff {
 		add(result.DatabaseReads, s.Cost.OriginRate)
 	}
 	add(result.EvictedKeys, s.Cost.Evicted)
-	if s.Cost.StaleRate > 0 {
-		all = append(all, result.TradeOff{Kind: result.StaleReads, Value: s.Cost.StaleRate, AgeUs: s.Cost.StaleAge})
-	}
+	all = append(all, staleReads(s)...)
 	add(result.BufferedWrites, s.Cost.Buffered)
 	add(result.LostDurability, float64(ref.Cost.Durability-s.Cost.Durability))
 	add(result.CrossSlotErrors, s.Cost.CrossSlot)
 	add(result.WritesLost, s.Cost.LostWrites)
 	add(result.LostMessages, s.MessageLossRate())
+	return all
+}
+
+// staleReads returns the stale reads of each workload that has some. It leaves out the name of an only workload.
+func staleReads(s *result.Strategy) (all []result.TradeOff) {
+	for _, w := range s.Workloads {
+		t := result.TradeOff{Kind: result.StaleReads, Value: w.StaleRate, AgeUs: w.StaleAge}
+		if len(s.Workloads) > 1 {
+			t.Subject = w.Name
+		}
+		if t.Value > 0 {
+			all = append(all, t)
+		}
+	}
 	return all
 }
 
