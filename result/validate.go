@@ -202,5 +202,5 @@ func (k TradeOffKind) validate() error {
 		LostDurability, BufferedWrites, CrossSlotErrors, WritesLost, FewerReplicas, MoreHardware, RenamedKeys,
 		SplitKeys, DroppedTag, OtherVersion, LessData,
 		LessWork, WorkloadOff, RefusedWork, FailingWork, DroppedJobs, LostMessages, OtherLoad, EventOff,
-		EventChanged, WindowChanged)
+		EventChanged, WindowChanged, OtherAssumption)
 }

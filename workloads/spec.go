@@ -35,26 +35,26 @@ type Spec struct {
 	Sample     int        // how many of the Count keys to simulate; 0 simulates all of them
 	Fields     []string   `toml:"fields" about:"values for %f, such as [\"name\", \"price\"]; every key number is combined with every field"`
 	Tags       Tags       `toml:"tags" about:"values for %t: a number of tags, or a table of the settings below"`
-	Popularity Popularity `toml:"popularity" common:"true" also:"distribution" about:"key popularity distribution: \"uniform\" (the default), \"zipf(0.99)\", \"hot-key(0.6)\", or \"meta-kvcache\", which Meta measured"`
-	Weights    []float64  `toml:"weights" about:"relative popularity of each key in a list of keys, such as [5, 2, 1]; replaces popularity"`
-	TagWeights []float64  `toml:"tag_weights" about:"relative popularity of the values of %t, such as [5, 2, 10]; all remaining tags share the last weight; replaces popularity"`
+	Popularity Popularity `toml:"popularity" class:"question/popularity" common:"true" also:"distribution" about:"key popularity distribution: \"uniform\" (the default), \"zipf(0.99)\", \"hot-key(0.6)\", or \"meta-kvcache\", which Meta measured"`
+	Weights    []float64  `toml:"weights" class:"question/popularity" about:"relative popularity of each key in a list of keys, such as [5, 2, 1]; replaces popularity"`
+	TagWeights []float64  `toml:"tag_weights" class:"question/popularity" about:"relative popularity of the values of %t, such as [5, 2, 10]; all remaining tags share the last weight; replaces popularity"`
 	TagNames   []string   // replace the first values of %t
 	// Distribution is the method that maps keys to primaries. It comes from the cluster's settings.
 	Distribution    slots.Distribution
-	WritePopularity *Popularity `toml:"write_popularity" about:"key popularity distribution for writes; defaults to popularity"`
+	WritePopularity *Popularity `toml:"write_popularity" class:"question/popularity" about:"key popularity distribution for writes; defaults to popularity"`
 
-	Rate      float64          `toml:"rate" common:"true" unit:"/s" range-recorded:"above 0" also:"qps, ops, rps" about:"offered load of an open-loop workload, such as \"120k/s\"; set either rate or workers"`
-	Arrivals  string           `toml:"arrivals" default:"poisson" choices:"poisson, constant" about:"with rate, whether operations arrive at random (poisson) or at fixed intervals"`
-	Steps     []Step           `toml:"steps" about:"scheduled changes to rate, such as [{ at = \"5s\", rate = \"10k/s\" }]"`
-	Ramp      *Ramp            `toml:"ramp" about:"linear change from rate to another rate"`
+	Rate      float64          `toml:"rate" class:"question/rate" common:"true" unit:"/s" range-recorded:"above 0" also:"qps, ops, rps" about:"offered load of an open-loop workload, such as \"120k/s\"; set either rate or workers"`
+	Arrivals  string           `toml:"arrivals" class:"question/schedule" default:"poisson" choices:"poisson, constant" about:"with rate, whether operations arrive at random (poisson) or at fixed intervals"`
+	Steps     []Step           `toml:"steps" class:"question/schedule" about:"scheduled changes to rate, such as [{ at = \"5s\", rate = \"10k/s\" }]"`
+	Ramp      *Ramp            `toml:"ramp" class:"question/schedule" about:"linear change from rate to another rate"`
 	Clump     float64          `toml:"clump" default:"1" range:"1 to 4096" about:"with rate, mean number of operations that one process starts at the same instant; with client.pipelined, they share socket reads"`
-	OnOff     *OnOff           `toml:"on_off" about:"alternates between periods of traffic at rate and idle periods"`
+	OnOff     *OnOff           `toml:"on_off" class:"question/schedule" about:"alternates between periods of traffic at rate and idle periods"`
 	Workers   int              `toml:"workers" takes:"workers" range:"1 to 1000000" about:"number of closed-loop clients, each of which waits for a reply before its next operation; set either workers or rate"`
 	ThinkTime sim.Distribution `toml:"think_time" about:"how long a worker pauses after each reply or pipeline; can be a distribution"`
 	Pipeline  int              `toml:"pipeline" default:"1" range:"1 to 4096" about:"number of commands that a worker sends at once"`
 
 	Mix              []Share          `toml:"mix" common:"true" about:"fraction of operations for each command, adding up to 1, such as { get = 0.9, set = 0.1 }; see simulate list commands"`
-	ReadRate         float64          `toml:"read_rate" unit:"/s" about:"rate at which the counter's total is read, such as \"10/s\""`
+	ReadRate         float64          `toml:"read_rate" class:"question/rate" unit:"/s" about:"rate at which the counter's total is read, such as \"10/s\""`
 	ValueSize        int64            `toml:"value_size" common:"true" default:"100B" unit:"bytes" range:"0 to 512MiB" about:"size of each value or, for collections, of each element"`
 	ValueSizes       []SizeShare      `toml:"value_sizes" about:"weighted value sizes, such as [{ bytes = \"100B\", bytes_max = \"1KB\", weight = 9 }]"`
 	StoredSize       int64            `toml:"stored_size" unit:"bytes" range:"0 to 4294966272" about:"total stored size of each key, for commands that read or write only part of the value"`
@@ -97,7 +97,7 @@ type Spec struct {
 	File      string            `toml:"file" about:"file of commands captured from a real server, relative to the scenario's directory"`
 	Format    recording.Format  `toml:"format" choices:"monitor, csv" about:"file format, either redis-cli monitor output or CSV; detected automatically by default"`
 	Commands  map[string]string `toml:"commands" about:"maps unknown commands to simulated ones or to \"skip\", such as { \"json.get\" = \"get\", \"bf.add\" = \"skip\" }"`
-	Speed     float64           `toml:"speed" range:"0.000001 to 1000000" about:"replay speed, 1 by default; 2 replays twice as fast as recorded"`
+	Speed     float64           `toml:"speed" class:"question/rate" range:"0.000001 to 1000000" about:"replay speed, 1 by default; 2 replays twice as fast as recorded"`
 	From      *time.Duration    `toml:"from" about:"burst: time of the first one (default: one interval, or the warm-up in a shorter run); recorded: offset at which the replay starts"`
 	For       time.Duration     `toml:"for" range:"above 0" about:"length of the recording to replay; by default, the rest of the file"`
 	Loop      bool              `toml:"loop" about:"restart the replay when it ends"`

@@ -21,16 +21,16 @@ import (
 
 // An eventTable holds the settings of an [event.NAME] table.
 type eventTable struct {
-	At     string           `toml:"at" common:"true" bare:"s" about:"when the action runs, counted from the start of the warm-up: \"5s\", \"random(5s, 10s)\" or \"never\""`
-	When   string           `toml:"when" about:"condition that triggers the action, such as \"node.utilization.max > 80% for 2s\"; an alternative to at"`
-	After  string           `toml:"after" about:"event name or timeline entry type that triggers the action; an alternative to at; see simulate list timeline"`
-	Of     string           `toml:"of" about:"if after is a timeline entry type, only entries that follow this event trigger the action"`
-	Delay  sim.Distribution `toml:"delay" about:"time between the trigger (after or when) and the action; can be a distribution"`
+	At     string           `toml:"at" class:"question/occasion" common:"true" bare:"s" about:"when the action runs, counted from the start of the warm-up: \"5s\", \"random(5s, 10s)\" or \"never\""`
+	When   string           `toml:"when" class:"question/occasion" about:"condition that triggers the action, such as \"node.utilization.max > 80% for 2s\"; an alternative to at"`
+	After  string           `toml:"after" class:"question/occasion" about:"event name or timeline entry type that triggers the action; an alternative to at; see simulate list timeline"`
+	Of     string           `toml:"of" class:"question/occasion" about:"if after is a timeline entry type, only entries that follow this event trigger the action"`
+	Delay  sim.Distribution `toml:"delay" class:"question/occasion" about:"time between the trigger (after or when) and the action; can be a distribution"`
 	Every  sim.Distribution `toml:"every" about:"interval at which the action repeats; without at, it first runs after one interval; can be a distribution"`
 	Repeat int              `toml:"repeat" range:"1 to 10000" about:"total number of times that an action with every runs; by default it repeats until the run ends"`
 	Do     string           `toml:"do" common:"true" about:"action to perform, such as \"kill\" or \"reshard\"; see simulate list actions"`
 
-	Node []fault.Selector `toml:"node" common:"true" also:"nodes" about:"target of the action: \"primary 0\", \"replica 0.1\", \"primary of key foo\", \"busiest primary\", \"zone 1\", \"all\", or a list"`
+	Node []fault.Selector `toml:"node" class:"question/occasion" common:"true" also:"nodes" about:"target of the action: \"primary 0\", \"replica 0.1\", \"primary of key foo\", \"busiest primary\", \"zone 1\", \"all\", or a list"`
 	From []fault.Selector `toml:"from" about:"other side of a network fault (default: all other nodes, but not clients), or reshard sources (default: all primaries)"`
 	To   []fault.Selector `toml:"to" about:"add-node, replicate: the primary to replicate; forget: the node to forget; drain: the target (default: all other primaries)"`
 

@@ -27,19 +27,7 @@ func Lookup(path patch.Path) *Setting {
 // int, a float64, a string, a [time.Duration] or [patch.Bytes]. It returns nil if the setting has a syntax of its own,
 // or is left to the server version.
 func (s *Settings) Value(path patch.Path) any {
-	field, unit, name := reflect.ValueOf(*s), "", ""
-	for _, key := range path.Keys() {
-		if field.Kind() != reflect.Struct {
-			return nil
-		}
-		settings := schema.Settings(field.Type(), name)
-		i := slices.IndexFunc(settings, func(s schema.Setting) bool { return s.Key == key })
-		if i < 0 {
-			return nil
-		}
-		field = reflect.Indirect(field.FieldByIndex(settings[i].Field.Index))
-		unit, name = settings[i].Tag("unit"), key
-	}
+	field, unit := fieldAt(reflect.ValueOf(s).Elem(), path)
 	switch kind := field.Kind(); {
 	case kind == reflect.Bool:
 		return field.Bool()
@@ -55,6 +43,32 @@ func (s *Settings) Value(path patch.Path) any {
 		return time.Duration(field.Int())
 	}
 	return nil
+}
+
+// fieldAt returns the setting at path within table, and its unit. It returns the zero Value if there is none.
+func fieldAt(table reflect.Value, path patch.Path) (field reflect.Value, unit string) {
+	field = table
+	name := ""
+	for _, key := range path.Keys() {
+		switch field.Kind() {
+		case reflect.Struct:
+			settings := schema.Settings(field.Type(), name)
+			i := slices.IndexFunc(settings, func(s schema.Setting) bool { return s.Key == key })
+			if i < 0 {
+				return reflect.Value{}, ""
+			}
+			field, unit = field.FieldByIndex(settings[i].Field.Index), settings[i].Tag("unit")
+		case reflect.Map:
+			field = field.MapIndex(reflect.ValueOf(key))
+		case reflect.Slice:
+			all, _ := field.Interface().([]Workload)
+			field = reflect.ValueOf((&Settings{Workloads: all}).Workload(key))
+		default:
+			return reflect.Value{}, ""
+		}
+		field, name = reflect.Indirect(field), key
+	}
+	return field, unit
 }
 
 // Applies reports whether the setting at path, which is not that of a workload or an event, can affect a run of s.

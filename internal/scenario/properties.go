@@ -11,6 +11,7 @@ import (
 	"hotslot/internal/tomlindex"
 	"hotslot/result"
 	"hotslot/sim"
+	"hotslot/sim/fault"
 )
 
 // Tag returns the named struct tag of the setting at path, such as "workload.cart.steps".
@@ -32,6 +33,9 @@ func Tag(path patch.Path, tag string) (value string) {
 		}
 		if table.Kind() == reflect.Slice || table.Kind() == reflect.Pointer {
 			table = table.Elem()
+		}
+		if table == reflect.TypeFor[fault.Event]() {
+			table = reflect.TypeFor[eventTable]()
 		}
 	}
 	return value

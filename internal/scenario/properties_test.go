@@ -13,6 +13,8 @@ import (
 // Every setting that a strategy can change says what that takes.
 func TestEverySettingHasProperties(t *testing.T) {
 	valid := map[string][]string{
+		"class": {"system", "assumption",
+			"question/period", "question/rate", "question/schedule", "question/popularity", "question/occasion"},
 		"fixed": {"", "by price"},
 		"grid":  {"", "true", "false"},
 	}

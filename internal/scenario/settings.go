@@ -22,21 +22,21 @@ import (
 // Settings holds everything that defines a run except its seed: the scenario's tables
 // with a strategy's patch and all defaults applied.
 type Settings struct {
-	Duration  time.Duration  `toml:"duration" takes:"measurement" common:"true" default:"10s" range:"above 0" about:"simulated time to measure; duration and warmup together may not exceed 240h"`
-	Warmup    time.Duration  `toml:"warmup" takes:"measurement" common:"true" default:"1s" about:"simulated time to run before measurement starts"`
-	Load      float64        `toml:"load" takes:"environment" default:"1" range:"0.000001 to 1000000" about:"factor by which to multiply the offered load of every workload, as --load does"`
-	HoldPeak  bool           `toml:"hold_peak" takes:"environment" about:"keep every workload that has steps or a ramp at its highest rate for the whole run"`
-	Cluster   Cluster        `toml:"cluster" takes:"deployment"`
-	Node      Node           `toml:"node" grid:"false" takes:"deployment"`
-	Network   network.Config `toml:"network" takes:"environment"`
-	Client    client.Config  `toml:"client" takes:"client"`
-	Proxy     proxy.Config   `toml:"proxy" takes:"deployment"`
-	Origin    cache.Origin   `toml:"origin" takes:"environment"`
-	Workloads []Workload     `toml:"workload" takes:"application"` // in file order
+	Duration  time.Duration  `toml:"duration" class:"question/period" takes:"measurement" common:"true" default:"10s" range:"above 0" about:"simulated time to measure; duration and warmup together may not exceed 240h"`
+	Warmup    time.Duration  `toml:"warmup" class:"question/period" takes:"measurement" common:"true" default:"1s" about:"simulated time to run before measurement starts"`
+	Load      float64        `toml:"load" class:"question/rate" takes:"environment" default:"1" range:"0.000001 to 1000000" about:"factor by which to multiply the offered load of every workload, as --load does"`
+	HoldPeak  bool           `toml:"hold_peak" class:"question/schedule" takes:"environment" about:"keep every workload that has steps or a ramp at its highest rate for the whole run"`
+	Cluster   Cluster        `toml:"cluster" class:"system" takes:"deployment"`
+	Node      Node           `toml:"node" class:"system" grid:"false" takes:"deployment"`
+	Network   network.Config `toml:"network" class:"system" takes:"environment"`
+	Client    client.Config  `toml:"client" class:"system" takes:"client"`
+	Proxy     proxy.Config   `toml:"proxy" class:"system" takes:"deployment"`
+	Origin    cache.Origin   `toml:"origin" class:"system" takes:"environment"`
+	Workloads []Workload     `toml:"workload" class:"system" takes:"application"` // in file order
 
 	Applications []*Application // the tables that some of the Workloads come from
 
-	Events []fault.Event `toml:"event" takes:"event"` // in file order
+	Events []fault.Event `toml:"event" class:"system" takes:"event"` // in file order
 
 	Billing Billing // prices for this strategy; see MonthlyCost
 

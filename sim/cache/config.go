@@ -33,7 +33,7 @@ type Config struct {
 	Jitter  float64          `toml:"jitter" unit:"share" range:"0 to 1" about:"random variation of the TTL, as a fraction of the TTL"`
 	Policy  Policy           `toml:"policy" default:"lru" choices:"lru, tinylfu" about:"eviction policy: lru evicts the least recently used value; tinylfu favors frequently used keys"`
 	Warm    *bool            `toml:"warm" about:"true starts the cache with the first keys of its workload, and false empty; by default, it holds what it would after a long time"`
-	Cost    time.Duration    `toml:"cost" advanced:"true" default:"200ns" range:"10ns to 1s" about:"client CPU time for a cache hit"`
+	Cost    time.Duration    `toml:"cost" class:"assumption" advanced:"true" default:"200ns" range:"10ns to 1s" about:"client CPU time for a cache hit"`
 
 	Coalesce Coalesce      `toml:"coalesce" default:"off" choices:"off, wait, stale" about:"what a read does when the same read is already in flight: off sends it anyway, wait shares the reply, stale uses the expired value"`
 	StaleFor time.Duration `toml:"stale_for" about:"how long after expiry a value may still be served with coalesce = \"stale\""`

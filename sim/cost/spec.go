@@ -20,15 +20,15 @@ import (
 // overrides for it. A nil field keeps the value from the profile.
 type Spec struct {
 	Profile          string                      `toml:"profile" common:"true" default:"network" list:"profiles" about:"cost profile that supplies the default CPU times; node.costs = \"round-100k\" is shorthand for this setting"`
-	Speed            *float64                    `toml:"speed" takes:"hardware" range:"0.001 to 1000" about:"core speed relative to the machine on which the CPU times were measured; 2 halves all CPU times"`
-	IOSpeedup        *float64                    `toml:"io_speedup" range:"0.01 to 100" about:"factor by which socket I/O and its encryption cost the main thread less, as with ElastiCache's enhanced I/O; 2 halves the CPU time"`
+	Speed            *float64                    `toml:"speed" class:"system" takes:"hardware" range:"0.001 to 1000" about:"core speed relative to the machine on which the CPU times were measured; 2 halves all CPU times"`
+	IOSpeedup        *float64                    `toml:"io_speedup" class:"system" range:"0.01 to 100" about:"factor by which socket I/O and its encryption cost the main thread less, as with ElastiCache's enhanced I/O; 2 halves the CPU time"`
 	EventLoop        *time.Duration              `toml:"event_loop" advanced:"true" range:"0s to 1h" about:"CPU time per event loop cycle"`
 	WakeUp           *float64                    `toml:"wake_up" advanced:"true" range:"0 to 100" about:"added CPU time after a long sleep, when CPU caches are cold, as a multiple of event_loop plus connection"`
 	Connection       *time.Duration              `toml:"connection" advanced:"true" range:"0s to 1h" about:"CPU time per connection served in a cycle, half for reading and half for writing"`
 	Command          *sim.Distribution           `toml:"command" range:"0s to 1h" about:"CPU time of a single-key command; can be a distribution"`
 	CommandTime      map[string]sim.Distribution `toml:"commands" range:"0s to 1h" about:"CPU times of specific single-key commands, such as { get = \"5us\", eval = \"lognormal(1ms, 20ms)\" }"`
-	CustomReads      map[string]sim.Distribution `toml:"custom_reads" range:"0s to 1h" about:"up to 8 read commands that are not modeled, such as those of modules, with their CPU times: { \"json.get\" = \"5us\" }"`
-	CustomWrites     map[string]sim.Distribution `toml:"custom_writes" range:"0s to 1h" about:"up to 8 write commands that are not modeled, with their CPU times: { \"json.set\" = \"12us\" }"`
+	CustomReads      map[string]sim.Distribution `toml:"custom_reads" class:"system" range:"0s to 1h" about:"up to 8 read commands that are not modeled, such as those of modules, with their CPU times: { \"json.get\" = \"5us\" }"`
+	CustomWrites     map[string]sim.Distribution `toml:"custom_writes" class:"system" range:"0s to 1h" about:"up to 8 write commands that are not modeled, with their CPU times: { \"json.set\" = \"12us\" }"`
 	ExtraKey         *time.Duration              `toml:"extra_key" advanced:"true" range:"0s to 1s" about:"CPU time for each key of a command after the first"`
 	PerByte          *float64                    `toml:"per_byte_ns" advanced:"true" range:"0 to 1000" about:"CPU nanoseconds per byte of a value that is read or written"`
 	QueryBufferMove  *float64                    `toml:"query_buffer_move_ns" advanced:"true" range:"0 to 1000000" about:"CPU nanoseconds per byte left in the query buffer after a command, which Redis moved before version 5.0"`

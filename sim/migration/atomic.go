@@ -11,7 +11,7 @@ import (
 
 // AtomicConfig holds the server settings for atomic slot migration.
 type AtomicConfig struct {
-	SlotSnapshotRate int64 `toml:"slot_snapshot_rate" advanced:"true" takes:"environment" default:"1100MB/s" unit:"bytes/s" about:"rate at which atomic slot migration writes its snapshot; 0 means no limit"`
+	SlotSnapshotRate int64 `toml:"slot_snapshot_rate" class:"assumption" advanced:"true" takes:"environment" default:"1100MB/s" unit:"bytes/s" about:"rate at which atomic slot migration writes its snapshot; 0 means no limit"`
 }
 
 // An AtomicEnv holds the configuration and state that all nodes in a run share for atomic

@@ -19,11 +19,11 @@ import (
 // Config holds the settings of a server process. The about tag of each field describes
 // it and, where there is one, names the corresponding redis.conf directive.
 type Config struct {
-	Costs              cost.Spec        `toml:"costs" takes:"environment" about:"CPU cost model: a profile name, or a table of the settings below"`
+	Costs              cost.Spec        `toml:"costs" class:"assumption" takes:"environment" about:"CPU cost model: a profile name, or a table of the settings below"`
 	ReplicationLag     sim.Distribution `toml:"replication_lag" takes:"environment" about:"replication delay in addition to the network latency; can be a distribution"`
-	MaxWritePerCycle   int64            `toml:"max_write_per_cycle" advanced:"true" default:"64KiB" unit:"bytes" upstream:"NET_MAX_WRITES_PER_EVENT" about:"maximum bytes written to one connection per event loop cycle; 0 means no limit"`
+	MaxWritePerCycle   int64            `toml:"max_write_per_cycle" class:"assumption" advanced:"true" default:"64KiB" unit:"bytes" upstream:"NET_MAX_WRITES_PER_EVENT" about:"maximum bytes written to one connection per event loop cycle; 0 means no limit"`
 	Maxclients         int              `toml:"maxclients" range:"0 to 1000000" directive:"maxclients" about:"client connection limit; 0 means 10000, but open-loop load without client.connections then waits instead of failing"`
-	MaxConnsPerCycle   int              `toml:"max_connections_per_cycle" advanced:"true" range:"0 to 1000000" about:"maximum connections served per event loop cycle; 0 means the size of the event loop's table, maxclients + 128"`
+	MaxConnsPerCycle   int              `toml:"max_connections_per_cycle" class:"assumption" advanced:"true" range:"0 to 1000000" about:"maximum connections served per event loop cycle; 0 means the size of the event loop's table, maxclients + 128"`
 	IOThreads          int              `toml:"io_threads" default:"1" range:"1 to 256" also:"threads" directive:"io-threads" about:"number of I/O threads, including the main thread; since Redis 6.0"`
 	IOThreadsDoReads   bool             `toml:"io_threads_do_reads" directive:"io-threads-do-reads" about:"Redis 6 and 7: use I/O threads for reads as well as writes"`
 	PrefetchBatchMax   int              `toml:"prefetch_batch_max_size" default:"16" range:"0 to 128" directive:"prefetch-batch-max-size" about:"maximum keys prefetched together; needs I/O threads on Redis 8.2 and Valkey 8, or a later version"`
@@ -51,11 +51,11 @@ type Replication struct {
 	replication.Config
 	ReplicaLazyFlush *bool `toml:"replica_lazy_flush" directive:"replica-lazy-flush" about:"free a replica's old data in a background thread; the default depends on the version"`
 
-	ForkStall    sim.Distribution `toml:"fork_stall" takes:"environment" range:"0s to 240h" about:"how long a fork blocks the node; 0 derives it from fork_per_gib; can be a distribution"`
-	ForkPerGiB   sim.Distribution `toml:"fork_per_gib" takes:"environment" default:"10ms" range:"0s to 1h" about:"how long a fork blocks the node per GiB of data; can be a distribution"`
-	SnapshotRate int64            `toml:"snapshot_rate" advanced:"true" takes:"environment" default:"200MiB/s" unit:"bytes/s" about:"rate at which a snapshot is written; 0 means no limit"`
-	LoadRate     int64            `toml:"load_rate" advanced:"true" takes:"environment" default:"250MiB/s" unit:"bytes/s" about:"rate at which a replica loads a snapshot; 0 means no limit"`
-	FlushRate    int64            `toml:"flush_rate" advanced:"true" takes:"environment" default:"2GiB/s" unit:"bytes/s" about:"rate at which a node frees its data for FLUSHALL or before loading a snapshot, in addition to a CPU time per key; 0 means no limit"`
+	ForkStall    sim.Distribution `toml:"fork_stall" class:"assumption" takes:"environment" range:"0s to 240h" about:"how long a fork blocks the node; 0 derives it from fork_per_gib; can be a distribution"`
+	ForkPerGiB   sim.Distribution `toml:"fork_per_gib" class:"assumption" takes:"environment" default:"10ms" range:"0s to 1h" about:"how long a fork blocks the node per GiB of data; can be a distribution"`
+	SnapshotRate int64            `toml:"snapshot_rate" class:"assumption" advanced:"true" takes:"environment" default:"200MiB/s" unit:"bytes/s" about:"rate at which a snapshot is written; 0 means no limit"`
+	LoadRate     int64            `toml:"load_rate" class:"assumption" advanced:"true" takes:"environment" default:"250MiB/s" unit:"bytes/s" about:"rate at which a replica loads a snapshot; 0 means no limit"`
+	FlushRate    int64            `toml:"flush_rate" class:"assumption" advanced:"true" takes:"environment" default:"2GiB/s" unit:"bytes/s" about:"rate at which a node frees its data for FLUSHALL or before loading a snapshot, in addition to a CPU time per key; 0 means no limit"`
 
 	migration.AtomicConfig
 }

@@ -2,10 +2,10 @@
 // it gives up.
 //
 // The question is what a system is asked to withstand: the rates, their steps and the popularity of keys, unplanned
-// faults, when and where a planned operation takes place, and the measured period. Everything else is the system,
-// including the network, a new workload, how a planned operation is carried out, and when capacity follows the load.
-// Only a change to the system can be a fix. [Ask] gives one version of a file the question of another, so that their
-// systems can be compared.
+// faults, when and where a planned operation takes place, and the measured period. The assumptions are the constants of
+// the model. Everything else is the system, including the network, a new workload, how a planned operation is carried
+// out, and when capacity follows the load. Each setting declares its [scenario.Class]. Only a change to the system can
+// be a fix. [Ask] gives one version of a file the question of another, so that their systems can be compared.
 package diff
 
 import (
@@ -33,8 +33,9 @@ type Difference struct {
 // another choice, such as a client library.
 func Of(before, after *scenario.Settings, chosen patch.Patch) Difference {
 	v := sides{before, after}
-	d := Difference{Question: slices.Concat(v.otherLoad(), v.otherEvents()), Caveats: v.caveats(chosen)}
-	if before.Duration != after.Duration || before.Warmup != after.Warmup {
+	d := Difference{Caveats: v.caveats(chosen)}
+	d.Question = slices.Concat(v.otherLoad(), v.otherEvents(), v.otherAssumptions(chosen))
+	if !scenario.Agree(before, after, scenario.RunKeys(scenario.ClassPeriod)...) {
 		d.Question = append(d.Question, result.TradeOff{Kind: result.WindowChanged})
 	}
 	return d
@@ -47,6 +48,16 @@ func Between(before, after *scenario.Strategy) Difference {
 
 // sides holds the settings that are compared.
 type sides struct{ before, after *scenario.Settings }
+
+// otherAssumptions returns the first constant of the model that is chosen to differ, if there is one.
+func (v sides) otherAssumptions(chosen patch.Patch) []result.TradeOff {
+	for _, c := range chosen {
+		if scenario.ClassOf(c.Path) == scenario.ClassAssumption && !scenario.Agree(v.before, v.after, c.Path) {
+			return []result.TradeOff{{Kind: result.OtherAssumption, Subject: string(c.Path)}}
+		}
+	}
+	return nil
+}
 
 // otherLoad returns the change to the whole load, and those to single workloads. A workload whose load new ones
 // take over is part of the system, as are workers and jobs, whose pace the system chooses. What they leave undone
@@ -61,9 +72,12 @@ func (v sides) otherLoad() (all []result.TradeOff) {
 		is := v.after.Workload(was.Name)
 		switch factor := v.rateFactor(was, is); {
 		case factor < 1 && v.replacesLoad():
+			if factor > 0 && (!hasSamePopularity(was, is) || was.HasSchedule() != is.HasSchedule()) {
+				all = append(all, result.TradeOff{Kind: result.OtherLoad, Value: 1, Subject: was.Name})
+			}
 		case factor == 0:
 			all = append(all, result.TradeOff{Kind: result.WorkloadOff, Subject: was.Name})
-		case factor != 1 || !hasSamePattern(was, is):
+		case factor != 1 || !hasSameSchedule(was, is) || !hasSamePopularity(was, is):
 			all = append(all, result.TradeOff{Kind: result.OtherLoad, Value: factor, Subject: was.Name})
 		}
 	}
@@ -111,19 +125,20 @@ func (v sides) rateFactor(was, is *scenario.Workload) float64 {
 	return factor
 }
 
-// hasSamePattern reports whether two workloads spread their load in the same way over time and over their keys.
+// hasSamePopularity reports whether two workloads spread their load in the same way over their keys.
 // The weights of tags count only if both have tags.
-func hasSamePattern(a, b *scenario.Workload) bool {
-	keys := func(w *scenario.Workload) []any { return []any{w.Popularity, w.WritePopularity, w.Weights} }
-	haveTags := a.Tags != workloads.Tags{} && b.Tags != workloads.Tags{}
-	return hasSameSchedule(a, b) && reflect.DeepEqual(keys(a), keys(b)) &&
-		(!haveTags || slices.Equal(a.TagWeights, b.TagWeights))
+func hasSamePopularity(a, b *scenario.Workload) bool {
+	other := *b
+	if a.Tags == (workloads.Tags{}) || b.Tags == (workloads.Tags{}) {
+		other.TagWeights = a.TagWeights
+	}
+	return scenario.Agree(a, &other, scenario.WorkloadKeys(scenario.ClassPopularity)...)
 }
 
 // hasSameSchedule reports whether the rates of two workloads change in the same way over time.
 func hasSameSchedule(a, b *scenario.Workload) bool {
 	startsAlike := !a.HasSchedule() || math.Abs(a.Rate-b.Rate) <= rounding*a.Rate
-	return startsAlike && reflect.DeepEqual([]any{a.Steps, a.Ramp, a.OnOff}, []any{b.Steps, b.Ramp, b.OnOff})
+	return startsAlike && scenario.Agree(a, b, scenario.WorkloadKeys(scenario.ClassSchedule)...)
 }
 
 // otherEvents returns the events of the question that are turned off, changed or added.

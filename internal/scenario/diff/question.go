@@ -17,9 +17,9 @@ type Version struct {
 
 // The settings that make up the question, by their table.
 var (
-	runKeys      = []patch.Path{"load", "hold_peak", "duration", "warmup"}
-	scheduleKeys = []patch.Path{"rate", "read_rate", "steps", "ramp", "on_off", "speed"}
-	occasionKeys = []patch.Path{"at", "when", "after", "of", "delay", "node"} // of a planned event
+	runKeys      = scenario.RunKeys(scenario.ClassRate, scenario.ClassSchedule, scenario.ClassPeriod)
+	scheduleKeys = scenario.WorkloadKeys(scenario.ClassRate, scenario.ClassSchedule)
+	occasionKeys = scenario.EventKeys(scenario.ClassOccasion) // of a planned event
 )
 
 // A Question is what one version needs in order to face the question of another.
@@ -49,7 +49,7 @@ func Ask(before, after Version) Question {
 	was, is := &before.Strategy.Settings, &after.Strategy.Settings
 	c := copier{was: before.Scenario.Stated(before.Strategy.Name), is: after.Scenario.Stated(after.Strategy.Name)}
 	c.Variant.Base = before.Strategy.Name
-	if was.Load != is.Load || was.HoldPeak != is.HoldPeak || was.Duration != is.Duration || was.Warmup != is.Warmup {
+	if !scenario.Agree(was, is, runKeys...) {
 		c.copy("", runKeys...)
 		c.IsReshaped = was.HoldPeak != is.HoldPeak || was.Warmup != is.Warmup
 	}

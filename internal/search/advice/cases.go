@@ -55,8 +55,9 @@ func (a *advisor) find() (*result.Advice, error) {
 func baselineFirst(s *scenario.Scenario) []string {
 	baseline := &s.Strategies[s.Baseline()]
 	names := []string{baseline.Name}
+	isQuestion := func(t result.TradeOff) bool { return t.Kind != result.OtherAssumption }
 	for _, other := range s.Strategies {
-		if diff.Between(baseline, &other).Question != nil {
+		if slices.ContainsFunc(diff.Between(baseline, &other).Question, isQuestion) {
 			names = append(names, other.Name)
 		}
 	}

@@ -29,9 +29,7 @@ func (a *advisor) ownStrategies() (all []*Candidate) {
 				changes = changes.Set(inherited.Path, patch.Default)
 			}
 		}
-		isAssumption := func(c patch.Change) bool { return scenario.Takes(c.Path) == result.TakesEnvironment }
-		if len(changes) == 0 || slices.ContainsFunc(changes, isAssumption) ||
-			diff.Between(baseline, &s).Question != nil {
+		if len(changes) == 0 || diff.Between(baseline, &s).Question != nil {
 			continue
 		}
 		t, err := lab.NewTrial(a.scenario, scenario.Variant{Base: s.Name})
