@@ -68,6 +68,9 @@ type StrategyCapacity struct {
 	// the estimated gain from the node type's enhanced I/O, and the answer's run at the low end of its range; nil if
 	// nothing is estimated or nothing passed
 	EnhancedIO *Assumption `json:"enhanced_io,omitempty"`
+	// at the answer or, if there is none, at Limit
+	Footprint  Footprint `json:"footprint"`
+	IsBaseline bool      `json:"is_baseline,omitzero"`
 	// as in [Strategy]
 	OtherQuestion []TradeOff `json:"other_question,omitempty"`
 	Caveats       Caveats    `json:"caveats,omitempty"`

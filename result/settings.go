@@ -40,3 +40,22 @@ func (s *Strategy) DiffersFrom(other *Strategy, matches func(path string, takes 
 // Hardware holds the size or speed of each resource of the machines, by the path of its setting.
 // More is always better. A resource without a limit has no entry.
 type Hardware map[string]float64
+
+// A Footprint holds what the price of a strategy depends on, apart from its caveats.
+type Footprint struct {
+	Machines      int      `json:"machines"`                 // including proxies
+	PricePerMonth float64  `json:"price_per_month,omitzero"` // 0 if the scenario has no prices
+	Hardware      Hardware `json:"hardware,omitempty"`
+	IOThreads     int      `json:"io_threads,omitzero"`
+	Processes     int      `json:"client_processes"`
+	BuffersWrites bool     `json:"buffers_writes,omitzero"`
+	Version       string   `json:"version,omitzero"` // of the servers, if the strategy chooses one
+}
+
+// Footprint returns the footprint of s, which must have been run.
+func (s *Strategy) Footprint() Footprint {
+	version, _ := s.Changes["cluster.version"].(string)
+	return Footprint{Machines: s.Cost.Machines + s.Cost.Proxies, PricePerMonth: s.Cost.PricePerMonth,
+		Hardware: s.Hardware, IOThreads: s.Cost.IOThreads, Processes: s.Client.Processes,
+		BuffersWrites: s.Cost.Buffered > 0, Version: version}
+}

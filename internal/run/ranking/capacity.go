@@ -18,18 +18,16 @@ func ChooseCapacity(c *result.Capacity) {
 	if len(all) == 0 {
 		return
 	}
-	var lowestPrice, highestLoad float64 = math.Inf(1), 0
+	highestLoad := 0.0
 	for _, s := range all {
-		lowestPrice, highestLoad = min(lowestPrice, s.Cost.PricePerMonth), max(highestLoad, float64(s.Factor[0]))
+		highestLoad = max(highestLoad, float64(s.Factor[0]))
 	}
+	isBaseline := func(s result.StrategyCapacity) bool { return s.IsBaseline }
+	baseline := c.Strategies[max(0, slices.IndexFunc(c.Strategies, isBaseline))] // One part of a job may lack it.
 	keyOf := func(s result.StrategyCapacity) key {
-		p := Price{Cost: float64(s.Cost.Machines)}
-		if lowestPrice > 0 {
-			p.Cost = math.Round(stepsPerPrice * s.Cost.PricePerMonth / lowestPrice)
-		}
 		shortfall := math.Floor(10 * (1 - float64(s.Factor[0])/highestLoad)) // in steps of 10%
 		outcome := key{holds(result.ByWork, !isLastResort(s.Caveats)), {result.ByCapacity, []float64{shortfall}}}
-		return slices.Concat(outcome, p.With(s.Caveats, false).key())
+		return slices.Concat(outcome, priceOf(s.Footprint, baseline.Footprint, s.Caveats).key())
 	}
 	slices.SortFunc(all, func(x, y result.StrategyCapacity) int {
 		order, _ := keyOf(x).compare(keyOf(y))

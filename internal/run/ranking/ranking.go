@@ -225,20 +225,22 @@ func (p Price) With(caveats result.Caveats, addsCapacity bool) Price {
 
 // Price returns the price of an assessed strategy.
 func (b *Baseline) Price(s *result.Strategy) Price {
-	is, was := &s.Cost, &b.strategy.Cost
-	p := Price{RisksData: is.Buffered > 0, Cost: float64(is.Machines + is.Proxies), HasCatch: s.HasCatch()}
-	if was.PricePerMonth > 0 {
-		// If only s has no price, assume that its machines cost as much as the baseline's.
-		unpriced := p.Cost / float64(max(1, was.Machines+was.Proxies))
-		p.Cost = math.Round(stepsPerPrice * cmp.Or(is.PricePerMonth/was.PricePerMonth, unpriced))
-	}
-	return p.With(s.Caveats, needsLargerMachines(s))
+	p := priceOf(s.Footprint(), b.strategy.Footprint(), s.Caveats)
+	p.HasCatch = p.HasCatch || s.HasCatch()
+	return p
 }
 
-// needsLargerMachines reports whether s needs resources that the number of machines does not show.
-func needsLargerMachines(s *result.Strategy) bool {
-	kinds := []result.TradeOffKind{result.Memory, result.MoreHardware, result.IOThreads, result.ClientProcesses}
-	return slices.ContainsFunc(s.TradeOffs, func(t result.TradeOff) bool { return slices.Contains(kinds, t.Kind) })
+// priceOf returns the price of a strategy with the footprint is, if that of the baseline is was.
+func priceOf(is, was result.Footprint, caveats result.Caveats) Price {
+	p := Price{RisksData: is.BuffersWrites, Cost: float64(is.Machines), HasCatch: is.Version != was.Version}
+	if was.PricePerMonth > 0 {
+		// If only the strategy has no price, assume that its machines cost as much as the baseline's.
+		unpriced := p.Cost / float64(max(1, was.Machines))
+		p.Cost = math.Round(stepsPerPrice * cmp.Or(is.PricePerMonth/was.PricePerMonth, unpriced))
+	}
+	needsLargerMachines := moreHardware(is.Hardware, was.Hardware) != nil || is.IOThreads > was.IOThreads ||
+		is.Processes > was.Processes
+	return p.With(caveats, needsLargerMachines)
 }
 
 // TrueFirst is a comparison function that sorts true before false.

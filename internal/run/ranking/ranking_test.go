@@ -190,7 +190,7 @@ func TestDecision(t *testing.T) {
 func TestChooseCapacity(t *testing.T) {
 	handles := func(name string, load result.Number, machines int) result.StrategyCapacity {
 		return result.StrategyCapacity{Name: name, Certainty: result.Confirmed, Factor: [2]result.Number{load},
-			Cost: result.CapacityCost{Machines: machines}}
+			Footprint: result.Footprint{Machines: machines}}
 	}
 	lighter := handles("lighter", 9, 3)
 	lighter.OtherQuestion = []result.TradeOff{{Kind: result.OtherLoad, Value: 0.1}}

@@ -52,7 +52,7 @@ func (c comparison) tradeOffs() []result.TradeOff {
 	if ref.Cost.StoredKeys > 0 && addsKeys && !hasQueues {
 		add(result.StoredKeys, ifHigher(s.Cost.StoredKeys/ref.Cost.StoredKeys, 1))
 	}
-	all = append(all, c.moreHardware()...)
+	all = append(all, moreHardware(s.Hardware, ref.Hardware)...)
 	add(result.LocalCache, s.Cost.CachedBytes)
 	add(result.Invalidations, s.Cost.Invalidations)
 	if s.Cost.OriginRate > costTolerance*ref.Cost.OriginRate {
@@ -107,10 +107,10 @@ func (c comparison) splitsKeys(w result.Workload) bool {
 }
 
 // moreHardware returns the resources of which the strategy's machines have more than the baseline's.
-func (c comparison) moreHardware() (all []result.TradeOff) {
-	for _, path := range slices.Sorted(maps.Keys(c.ref.Hardware)) {
-		amount, isLimited := c.s.Hardware[path]
-		switch factor := ifHigher(amount/c.ref.Hardware[path], 1); {
+func moreHardware(is, was result.Hardware) (all []result.TradeOff) {
+	for _, path := range slices.Sorted(maps.Keys(was)) {
+		amount, isLimited := is[path]
+		switch factor := ifHigher(amount/was[path], 1); {
 		case factor > 0 && path == "node.maxmemory":
 			all = append(all, result.TradeOff{Kind: result.Memory, Value: factor})
 		case factor > 0 || !isLimited:

@@ -110,13 +110,13 @@ func conclude(target result.Target, estimate, b Boundary, err error) *result.Str
 		c.Limit = result.LimitOf(p.Deciding())
 		c.Limit.Value = p.Value
 		c.LimitRuns = p.named("above max")
-		c.Memory = normal.Memory
+		c.Memory, c.Footprint = normal.Memory, normal.Strategy.Footprint()
 		c.Failure = p.Deciding().Failure
 	}
 	if p := b.Pass; p != nil {
 		normal := p.Checks[0]
 		c.Factor[0], c.Rate[0] = result.Number(normal.Load), result.Number(normal.Throughput)
-		c.RequiredValue = p.Value
+		c.RequiredValue, c.Footprint = p.Value, normal.Strategy.Footprint()
 		c.Runs = p.named("at max")
 		c.CPU, c.Memory = normal.CPU, normal.Memory
 		c.Failure = p.Checks[len(p.Checks)-1].Failure

@@ -109,6 +109,7 @@ func searchCapacity(ctx context.Context, s *scenario.Scenario, o Options) (*resu
 			d := diff.Between(&s.Strategies[s.Baseline()], strategy)
 			c.Name, c.OtherQuestion, c.Caveats = strategy.Name, d.Question, d.Caveats
 			c.Runs, c.LimitRuns = result.Prefixed(c.Name, c.Runs), result.Prefixed(c.Name, c.LimitRuns)
+			c.IsBaseline = i == s.Baseline()
 			found[i] = *c
 		}
 		return err
