@@ -1,7 +1,6 @@
 package workloads
 
 import (
-	"cmp"
 	"errors"
 	"fmt"
 	"math"
@@ -66,7 +65,13 @@ func (s *Spec) checkFollower() error {
 			return fmt.Errorf("its %v would see only one shard. If that will do, give it independent_shards = true", c)
 		}
 	}
-	return cmp.Or(s.checkLayout(), s.checkConsumers(), s.checkKeysPerCommand())
+	if s.KeysPerCommand > 1 {
+		return errors.New("keys_per_command needs whole keys. Give it a pipeline instead")
+	}
+	if err, ok := errors.AsType[*SettingError](s.checkLayout()); ok {
+		return errors.New(err.Msg)
+	}
+	return s.checkConsumers()
 }
 
 // normalized returns the one form of a selection among the given number of keys, so that equal layouts share a table.

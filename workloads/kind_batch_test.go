@@ -123,7 +123,7 @@ func TestBatchesKeepPopularity(t *testing.T) {
 // Shards and same_slot spread operations over several slots, but never split one.
 func TestOperationStaysInOneSlot(t *testing.T) {
 	script := with(mget, func(s *Spec) { s.Command, s.KeyPattern, s.Count, s.Size = "eval", "{q}:%d", 35, 4 })
-	tagged := with(script, func(s *Spec) { s.KeyPattern, s.Tags.Count, s.SameSlot = "{q-%t}:%d", 8, true })
+	tagged := with(script, func(s *Spec) { s.KeyPattern, s.Tags.Count, s.SameSlot = "{q-%t}:%d", 8, new(true) })
 	for name, spec := range map[string]Spec{
 		"same_slot":          tagged,
 		"same_slot in order": with(tagged, func(s *Spec) { s.Order, s.Count = "given", 33 }),

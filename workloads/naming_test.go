@@ -40,21 +40,22 @@ func TestNames(t *testing.T) {
 		{"more copied keys than keys", Spec{Kind: "keys", KeyPattern: "p:%d", Count: 1, Copies: 2, CopiedKeys: 9},
 			[]string{"p:0:0", "p:0:1"}, 2},
 		{"copies inside the tag",
-			Spec{Kind: "keys", KeyPattern: "{u:%d}:%f", Count: 1, Fields: []string{"a", "b"}, Copies: 2},
+			Spec{Kind: "keys", KeyPattern: "{u:%d}:%f", Count: 1, Fields: []string{"a", "b"}, Copies: 2,
+				SameSlot: new(false)},
 			[]string{"{u:0#0}:a", "{u:0#1}:a", "{u:0#0}:b", "{u:0#1}:b"}, 4},
 		{"copies with an empty tag", Spec{Kind: "keys", KeyPattern: "a{}", Copies: 2},
 			[]string{"a{}:0", "a{}:1"}, 2},
 		{"counter", Spec{Kind: "counter", Key: "page"},
 			[]string{"page"}, 1},
-		{"one shard is the key", Spec{Kind: "counter", Key: "{page}:n", Shards: 1, SameSlot: true},
+		{"one shard is the key", Spec{Kind: "counter", Key: "{page}:n", Shards: 1, SameSlot: new(true)},
 			[]string{"{page}:n"}, 1},
 		{"shards", Spec{Kind: "counter", Key: "page", Shards: 2},
 			[]string{"page:0", "page:1"}, 2},
 		{"shards of a tagged key", Spec{Kind: "counter", Key: "a{page}{x}b", Shards: 2},
-			[]string{"apagexb:0", "apagexb:1"}, 2},
-		{"shards that keep the tag", Spec{Kind: "counter", Key: "{page}:n", Shards: 2, SameSlot: true},
+			[]string{"a{page}{x}b:0", "a{page}{x}b:1"}, 2},
+		{"shards that keep the tag", Spec{Kind: "counter", Key: "{page}:n", Shards: 2, SameSlot: new(true)},
 			[]string{"{page}:n:0", "{page}:n:1"}, 2},
-		{"shards that become a tag", Spec{Kind: "counter", Key: "page", Shards: 2, SameSlot: true},
+		{"shards that become a tag", Spec{Kind: "counter", Key: "page", Shards: 2, SameSlot: new(true)},
 			[]string{"{page}:0", "{page}:1"}, 2},
 	} {
 		keys := newKeys(mustNames(t, tt.spec))
@@ -151,12 +152,12 @@ func TestShardsSpread(t *testing.T) {
 		{"page:view:count", true, 1},
 		{"{page}:view:count", true, 1},
 	} {
-		keys := newKeys(mustNames(t, Spec{Kind: "counter", Key: tt.key, Shards: 16, SameSlot: tt.keepTag}))
+		keys := newKeys(mustNames(t, Spec{Kind: "counter", Key: tt.key, Shards: 16, SameSlot: &tt.keepTag}))
 		if got := distinct(keys.Slots); got != tt.slots {
 			t.Errorf("16 shards of %q, keep tag %t: %d slots, want %d", tt.key, tt.keepTag, got, tt.slots)
 		}
 	}
-	whole := newKeys(mustNames(t, Spec{Kind: "counter", Key: "page", Shards: 2, SameSlot: true}))
+	whole := newKeys(mustNames(t, Spec{Kind: "counter", Key: "page", Shards: 2, SameSlot: new(true)}))
 	if got, want := whole.Slots[1], slots.Of("page"); got != want {
 		t.Errorf("turning the key into a hash tag moved it from slot %d to %d", want, got)
 	}

@@ -255,7 +255,7 @@ func modelOf(s *scenario.Scenario, scale float64) (all []model) {
 	for _, w := range s.Strategies[0].Settings.Workloads {
 		all = append(all, model{
 			strings.TrimPrefix(w.Name, "test-"), w.Key, w.KeyPattern, w.Command, w.Kind,
-			w.Count, w.Tags.Count, w.Size, w.MaxLength, w.SameSlot,
+			w.Count, w.Tags.Count, w.Size, w.MaxLength, w.BatchesByTag(),
 			math.Round(scale * w.Rate), w.Clump, w.Mix, w.Script, w.Counts, w.TTL.String(),
 		})
 	}

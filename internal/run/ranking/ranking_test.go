@@ -207,6 +207,22 @@ func TestChooseCapacity(t *testing.T) {
 	}
 }
 
+// Larger machines cost more, as they do in a run.
+func TestCapacityCountsLargerMachines(t *testing.T) {
+	handles := func(name string, load result.Number, memory float64) result.StrategyCapacity {
+		return result.StrategyCapacity{Name: name, Certainty: result.Confirmed, Factor: [2]result.Number{load},
+			IsBaseline: name == "baseline",
+			Footprint:  result.Footprint{Machines: 3, Hardware: result.Hardware{"node.maxmemory": memory}}}
+	}
+	c := &result.Capacity{
+		Strategies: []result.StrategyCapacity{handles("big", 2, 64), handles("baseline", 1, 1), handles("split", 2, 1)},
+	}
+	ChooseCapacity(c)
+	if c.Winner != "split" || c.Decision.Term != result.ByCost {
+		t.Errorf("got %s and %+v, want split by its cost", c.Winner, c.Decision)
+	}
+}
+
 // If the baseline meets the SLO, a strategy must improve its indicator to come first.
 func TestOrderWithoutAMiss(t *testing.T) {
 	checkOrder(t, healthy("baseline", hot), healthy("more machines", costs(6, 0)), healthy("useless", hot))

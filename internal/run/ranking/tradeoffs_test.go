@@ -40,8 +40,8 @@ func TestTradeOffs(t *testing.T) {
 		{"more memory with the same maxmemory", func(s *result.Strategy) {
 			s.Nodes = []result.Node{{Role: "primary", Memory: 300}}
 		}, "[]"},
-		{"stale reads", func(s *result.Strategy) { s.Cost.StaleRate, s.Cost.StaleAge = 0.5, 210 },
-			"[{stale-reads 0.5  210}]"},
+		{"stale reads", func(s *result.Strategy) { s.Workloads[0].StaleRate, s.Workloads[0].StaleAge = 0.5, 210 },
+			"[{stale-reads 0.5 a 210}]"},
 	} {
 		s := reference
 		s.Workloads = append([]result.Workload{}, reference.Workloads...)

@@ -45,6 +45,12 @@ func TestQuestion(t *testing.T) {
 		`event.more = { at = "1s", do = "failover", node = "replica 1.0" }`:   "",
 		`event.scan = { block_time = "100ms", every = "200ms", repeat = 10 }`: "",
 
+		`node.costs = { speed = 2, commands.eval = "1ms", profile = "network" }`: "",
+
+		`node.costs.commands.get = "1us"`: "other-assumption node.costs.commands.get 0",
+		`node.fork_per_gib = "1ms"`:       "other-assumption node.fork_per_gib 0",
+
+		`workload.reads.arrivals = "constant"`:                        "other-load reads 1",
 		`workload.reads.popularity = "zipf(1)"`:                       "other-load reads 1",
 		`event.scan.at = "1ms"`:                                       "event-changed scan 0",
 		`event.scan.node = "replica 0.0"`:                             "event-changed scan 0",
