@@ -58,9 +58,7 @@ func (m *Main) withBudget(cmd *cobra.Command) *cobra.Command {
 
 // enforceBudget calls [proclimit.Budget.Enforce] for a command that has the flags of addBudget.
 func (m *Main) enforceBudget(ctx context.Context, f flagSet) (_ context.Context, stop func()) {
-	if f.has("max-memory") {
-		m.statedMemory = m.budget.Memory
-	} else {
+	if !f.has("max-memory") {
 		m.budget.Memory = proclimit.DefaultMemory()
 	}
 	return m.budget.Enforce(ctx)

@@ -49,8 +49,6 @@ type Main struct {
 
 	hidden map[string]string // arguments that may hold a password, by their stand-ins
 	budget proclimit.Budget  // set by --max-time and --max-memory
-	// statedMemory is the value of --max-memory, or 0. The default depends on the machine, so it must change no result.
-	statedMemory int64
 
 	outageNotes *sync.Map // that have been printed, by title; see maxJobs
 }

@@ -127,9 +127,7 @@ func (c *branchCheck) run(ctx context.Context, head *checkout.Tree, patterns []s
 	}
 	var deleted []string
 	pairs, err := await(ctx, 0, func() (pairs []checkout.Pair, _ error) {
-		options := c.flags.Options
-		options.MaxMemory = c.statedMemory
-		pairs, deleted = change.Load(options)
+		pairs, deleted = change.Load(c.flags.Options)
 		return pairs, nil
 	})
 	if err != nil {

@@ -53,7 +53,6 @@ const loadingGrace = 200 * time.Millisecond
 // holds nil for each invalid scenario. If ctx ends the loading, the status is exitInterrupted.
 func (m *Main) load(ctx context.Context, files []string, opts scenario.Options,
 ) (loaded []*scenario.Scenario, status exitStatus) {
-	opts.MaxMemory = m.statedMemory
 	for _, file := range files {
 		if _, ok := builtinFor(file); ok {
 			m.warn("using the built-in scenario %s", file)

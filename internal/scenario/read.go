@@ -33,8 +33,6 @@ type Options struct {
 	// default so that an untrusted scenario cannot copy private files into a report.
 	AllowExternalFiles bool `json:"allow_external_files"`
 
-	// MaxMemory, unless it is 0, is the bytes that the user allows a run. Keys that would need more are sampled.
-	MaxMemory int64 `json:"-"`
 	// Uncalibrated ignores the calibration setting.
 	Uncalibrated bool `json:"-"`
 	// Compared rejects measured_cpu, in a scenario that is to be compared with another version of itself.

@@ -60,13 +60,10 @@ func setSample(group []*Workload, size int) {
 // chooseKeys replaces the samples of every strategy with all keys where the results depend on them.
 func (l *loader) chooseKeys() {
 	s := l.scenario
-	v, room := &s.input.variant, float64(maxRunBytes)
-	if limit := s.input.options.MaxMemory; limit > 0 {
-		room = min(room, float64(limit))
-	}
+	v := &s.input.variant
 	wantsAll := v.AllKeys || v.PrefersAllKeys || NeedsAllKeys(slices.Concat(s.Assertions, s.SLO))
 	for i := range s.Strategies {
-		s.Strategies[i].Settings.restoreKeys(wantsAll, room)
+		s.Strategies[i].Settings.restoreKeys(wantsAll)
 	}
 }
 
@@ -79,8 +76,8 @@ func NeedsAllKeys(all []threshold.Threshold) bool {
 }
 
 // restoreKeys ends the sampling of the key spaces that need all of their keys, smallest first, as far as the run fits
-// in the given bytes. If wantsAll is true, every key space needs them.
-func (s *Settings) restoreKeys(wantsAll bool, room float64) {
+// in memory. If wantsAll is true, every key space needs them.
+func (s *Settings) restoreKeys(wantsAll bool) {
 	groups := slices.DeleteFunc(s.keyGroups(), func(g []*Workload) bool {
 		isRecorded := s.ApplicationOf(g[0].Name) != nil && g[0].Sample <= application.SampleKeys
 		return g[0].Sample == 0 || isRecorded // see [Settings.sampleApplications]
@@ -101,7 +98,7 @@ func (s *Settings) restoreKeys(wantsAll bool, room float64) {
 		w, sample := group[0], group[0].Sample
 		setSample(group, 0)
 		m := s.estimateMemory()
-		if w.Count <= maxRestoredKeys/max(1, len(w.Fields)) && m.sum()+m.keyTables <= room {
+		if w.Count <= maxRestoredKeys/max(1, len(w.Fields)) && m.sum()+m.keyTables <= maxRunBytes {
 			continue
 		}
 		for _, w := range group {

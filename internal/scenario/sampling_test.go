@@ -145,16 +145,3 @@ func TestPeakMemoryOfAllKeys(t *testing.T) {
 		t.Errorf("got %d bytes, want about 920 MB", got)
 	}
 }
-
-// Keys that do not fit in the memory that the user allows are sampled, instead of making the run too large.
-func TestMaxMemoryKeepsTheSample(t *testing.T) {
-	for limit, want := range map[int64]string{200e6: "lacking", 2e9: "all"} {
-		s, err := Parse("f", []byte(tenMillionKeys), Options{Set: []string{"origin.concurrency=9"}, MaxMemory: limit})
-		if err != nil {
-			t.Fatal(err)
-		}
-		if got := simulatedKeys(s); got != want || s.EstimateMemory() > limit {
-			t.Errorf("in %d bytes: got %q in %d bytes, want %q", limit, got, s.EstimateMemory(), want)
-		}
-	}
-}
