@@ -74,6 +74,8 @@ func TestWhichKeysAreSimulated(t *testing.T) {
 		{"too much memory together",
 			hitRate + "node.maxmemory=1TB workload.w.count=49000000 " + other + `"x:%d",count=40000000}`, "sample all"},
 		{"shared keys", other + `"k:%d",count=10000000,ttl="1m",mix={setex=1}}`, "all all"},
+		{"shared keys count once",
+			hitRate + "node.maxmemory=1TB workload.w.count=49000000 " + other + `"k:%d",count=49000000}`, "all all"},
 		{"other keys", other + `"x:%d",count=10000000,ttl="1m",mix={setex=1}}`, "sample all"},
 	} {
 		s, err := Parse("f", []byte(tenMillionKeys), Options{Set: strings.Fields(test.set)})

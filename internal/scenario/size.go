@@ -170,12 +170,16 @@ func (s *Settings) estimateMemory() (m memoryEstimate) {
 			m.conns *= (90 + float64(ends*70)) / 160
 		}
 	}
+	for _, group := range s.keyGroups() {
+		keys := float64(group[0].StoredKeys())
+		m.keys += float64(40 * keys)
+		if s.Node.Maxmemory > 0 || slices.ContainsFunc(group, (*Workload).HasTTL) || s.Origin.Enabled() {
+			m.keyTables += float64(55 * keys)
+		}
+	}
 	for i := range s.Workloads {
 		w := &s.Workloads[i]
-		m.keys += float64(40*w.StoredKeys()) + float64(w.subscriberBytes(s))
-		if s.Node.Maxmemory > 0 || w.HasTTL() || s.Origin.Enabled() {
-			m.keyTables += float64(55 * w.StoredKeys())
-		}
+		m.keys += float64(w.subscriberBytes(s))
 		m.jobs += float64(bytesPerJob * s.waitingJobs(i))
 		rate := s.meanRate(w)
 		if w.Workers > 0 && w.ThinkTime.Mean() > 0 {
