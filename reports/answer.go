@@ -73,10 +73,22 @@ func resultLines(r *result.Result, conclusion string, more ...string) []doc.Line
 }
 
 // caveats returns warnings about things that the averages hide: an outlier seed, an
-// event that never fired, or a run that was too short or has not settled.
+// event that never fired, or a run that was too short, has not settled or lacks keys.
 func caveats(r *result.Result) []doc.Line {
 	return slices.Concat(worstSeeds(r), findingLines(r, rule.MissedEvent, "NOT TESTED"),
-		findingLines(r, rule.LongCycle, "SHORT RUN"), unsettledLines(r))
+		findingLines(r, rule.LongCycle, "SHORT RUN"), unsettledLines(r), sampleLines(r))
+}
+
+// sampleLines warns of the workloads whose sample of keys distorts the results.
+func sampleLines(r *result.Result) []doc.Line {
+	var all messageGroups
+	for _, s := range r.Ordered() {
+		if len(s.SLO.Sampled) > 0 {
+			all.add(s.Name, "only a sample of the keys of "+text.List(s.SLO.Sampled)+
+				" fits, so misses, cache hits and the load that depends on them can be far off")
+		}
+	}
+	return all.lines("SAMPLED")
 }
 
 // highestSeed returns the highest value of a metric in any run, and the seed of that run.

@@ -18,6 +18,8 @@ type SLO struct {
 	NeededS float64 `json:"needed_duration_s,omitzero"`
 	// inputs, such as the load, that are [Invented] and make every threshold inconclusive
 	Invented []string `json:"invented_inputs,omitempty"`
+	// workloads with too many keys to simulate, whose sample can be far off in misses, cache hits and memory
+	Sampled []string `json:"sampled,omitempty"`
 	// Distance is the product of the factors by which the mean values exceed their limits, or 1 if none does.
 	Distance float64 `json:"distance"`
 }
@@ -101,4 +103,9 @@ func (r *Result) NeededDuration() (d time.Duration) {
 		d = max(d, time.Duration(r.Strategies[i].SLO.NeededS*float64(time.Second)))
 	}
 	return d
+}
+
+// LacksKeys reports whether a sample of the keys leaves some threshold undecided.
+func (o *SLO) LacksKeys() bool {
+	return slices.ContainsFunc(o.Thresholds, func(t Threshold) bool { return t.LacksKeys })
 }

@@ -94,12 +94,16 @@ func (m *Main) loadForSearch(ctx context.Context, file string, opts scenario.Opt
 func (m *Main) declineLackingKeys(file string, s *scenario.Scenario) error {
 	baseline := &s.Strategies[s.Baseline()]
 	for _, w := range baseline.Settings.Workloads {
-		if w.LacksKeys {
+		if w.Distortion > scenario.Undistorted {
 			m.warn("%s: note: %s", file, text.Key(w.SamplingNote()))
 		}
 	}
+	if baseline.Settings.Distorted(scenario.DistortsLoad) != nil {
+		m.warn("%s: a sample of the keys understates the load, so no run could show that the SLO is met", file)
+		return exitInconclusive
+	}
 	for _, t := range s.SLOOf(baseline.Name) {
-		if baseline.Settings.LacksKeysFor(t.Quantity.Metric) {
+		if baseline.Settings.LacksKeysFor(t.Quantity) {
 			m.warn("%s: a sample of the keys cannot decide %s. Simulate every key, or remove that objective",
 				file, t.Expr)
 			return exitInconclusive

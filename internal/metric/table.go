@@ -961,7 +961,8 @@ var (
 	MemoryCOWMax = define(Info{
 		Name: "memory.cow.max", Label: "copy-on-write memory",
 		Topic: AboutBuffers, Unit: Bytes, Span: WholeRun, Compare: Comparison{Scale: coarse, Resolution: 1e6},
-		Description: "peak copy-on-write memory on any node while a forked child was running",
+		Description:  "peak copy-on-write memory on any node while a forked child was running",
+		NeedsAllKeys: true,
 	})
 	MemoryContainerMax = define(Info{
 		Name: "memory.container.max", Label: "memory with copy-on-write",

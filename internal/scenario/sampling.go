@@ -3,6 +3,7 @@ package scenario
 import (
 	"cmp"
 	"fmt"
+	"math"
 	"slices"
 	"strings"
 
@@ -10,8 +11,10 @@ import (
 	"hotslot/internal/scenario/application"
 	"hotslot/internal/scenario/threshold"
 	"hotslot/internal/text"
+	"hotslot/result"
 	"hotslot/sim/fault"
 	"hotslot/sim/slots"
+	"hotslot/sim/wire"
 )
 
 // This file decides which keys a run simulates one by one.
@@ -85,14 +88,16 @@ func (s *Settings) restoreKeys(wantsAll bool) {
 	if len(groups) == 0 {
 		return
 	}
-	wantsAll = wantsAll || s.evictsUnevenly()
+	evictsUnevenly := s.evictsUnevenly()
 	slices.SortFunc(groups, func(a, b []*Workload) int {
 		return cmp.Or(cmp.Compare(countOf(*a[0]), countOf(*b[0])), strings.Compare(a[0].KeyPattern, b[0].KeyPattern))
 	})
 	for _, group := range groups {
-		// Even a few more hits would take much of the load off an origin.
-		isFarOff := s.Origin.Enabled() || s.sampleDrifts(group) || slices.ContainsFunc(group, s.sampleChangesLoad)
-		if !wantsAll && !isFarOff {
+		distortion := s.distortionOf(group)
+		if evictsUnevenly && s.mayEvict(group) {
+			distortion = max(distortion, DistortsHits)
+		}
+		if !wantsAll && distortion == Undistorted {
 			continue
 		}
 		w, sample := group[0], group[0].Sample
@@ -102,41 +107,88 @@ func (s *Settings) restoreKeys(wantsAll bool) {
 			continue
 		}
 		for _, w := range group {
-			w.Sample, w.LacksKeys = sample, isFarOff
+			w.Sample, w.Distortion = sample, distortion
 		}
 	}
 }
 
-// sampleChangesLoad reports whether a sample of the keys of w gives the nodes other work or data, even if the right
+// A Distortion says what a sample of keys gets far wrong. Each value includes the earlier ones.
+type Distortion uint8
+
+// Values of Distortion.
+const (
+	Undistorted    Distortion = iota
+	DistortsHits              // the metrics that are about individual keys
+	DistortsGrowth            // memory and evictions in a window, because the writes fill the sample too soon
+	DistortsLoad              // everything, because too few requests reach the nodes or the origin
+)
+
+// maxKinder and maxHarsher are the shares of a sample that may be in the wrong state when the run ends. The limit is
+// lower for errors that save the nodes work, because those can turn a miss into a pass.
+const maxKinder, maxHarsher = 0.02, 0.05
+
+// dependsOnSingleKeys reports whether a sample of the keys of w gives the nodes other work or data, even if the right
 // keys exist.
-func (s *Settings) sampleChangesLoad(w *Workload) bool {
+func (s *Settings) dependsOnSingleKeys(w *Workload) bool {
 	const maxError = 0.01 // standard error of a primary's memory, due to the sizes of its values
-	perPrimary := float64(w.StoredKeys()) / float64(s.Cluster.Primaries)
-	isLumpy := w.SizeVariance() > maxError*maxError*perPrimary
-	dependsOnRatePerKey := w.Resizes() || w.RejectLocally || w.Polls()
-	return isLumpy || dependsOnRatePerKey || w.ScramblesKeys()
+	keys := float64(w.StoredKeys())
+	isLumpy := w.SizeVariance() > maxError*maxError*keys/float64(s.Cluster.Primaries)
+	// The keys that have copies would also get a part of the traffic of those outside the sample.
+	copiesMany := float64(w.CopiedKeys*w.Copies+w.ShardedKeys*w.Shards) > maxHarsher*keys
+	return isLumpy || copiesMany || w.Resizes() || w.Polls() || w.ScramblesKeys()
 }
 
-// evictsUnevenly reports whether a primary may fill up and evict keys that differ in popularity or size.
-// A sample then keeps fewer of the popular ones than it should.
+// mayEvict reports whether the nodes' policy can evict the keys of group.
+func (s *Settings) mayEvict(group []*Workload) bool {
+	return s.CanEvict() && (strings.HasPrefix(s.Node.MaxmemoryPolicy, "allkeys-") || s.KeySet(group).Expires)
+}
+
+// evictsUnevenly reports whether a primary may fill up, other than with equally popular keys that displace only each
+// other. A sample then keeps fewer of the popular keys than it should, or runs out of keys to evict.
 func (s *Settings) evictsUnevenly() bool {
-	const nearlyFull = 0.9 // leaves room for hash tables, buffers and uneven slots
+	const nearlyFull = 0.9 // leaves room for hash tables and buffers
 	if s.Node.Maxmemory == 0 || !s.CanEvict() {
 		return false
 	}
 	data := s.Data()
-	fullest := data.Extra / float64(s.Cluster.Primaries)
+	fullest := float64(data.Extra * s.largestShare(nil))
 	for _, k := range data.Keyspaces {
-		fullest += k.Bytes / float64(min(s.Cluster.Primaries, s.Workload(k.Workload).maxSlots()))
+		fullest += float64(k.Bytes * s.largestShare(s.Workload(k.Workload)))
 	}
-	areAlike := len(data.Keyspaces) == 1 && !slices.ContainsFunc(s.Workloads, func(w Workload) bool {
+	var competing [][]*Workload // for memory
+	for _, group := range s.keyGroups() {
+		owner := s.Owner(group)
+		if owner.Resizes() {
+			added := s.trafficOf(group...).elements * float64(owner.ValueSize) * s.runTime().Seconds()
+			fullest += float64(added * s.largestShare(owner))
+		}
+		if owner.Kind.Accepts("keys") && (s.mayEvict(group) || owner.Resizes() || s.KeySet(group).Stated < 1) {
+			competing = append(competing, group)
+		}
+	}
+	areAlike := len(competing) == 1 && !slices.ContainsFunc(competing[0], func(w *Workload) bool {
 		return !slices.Contains([]string{"", "uniform"}, w.Popularity.Kind) || w.WritePopularity != nil ||
 			w.TagWeights != nil
 	})
 	return fullest > nearlyFull*float64(s.Node.Maxmemory) && !areAlike
 }
 
-// maxSlots returns the most slots that the hash tags of w let its keys use. A nil w may use all.
+// largestShare returns about the most of the keys of w that one primary can have: its share of the slots, plus three
+// standard deviations for the slots that the keys happen to use. A nil w uses all slots.
+func (s *Settings) largestShare(w *Workload) float64 {
+	owned := make([]float64, s.Cluster.Primaries)
+	for _, owner := range new(s.Cluster.Topology()).Table() {
+		if owner != slots.None && int(owner) < len(owned) {
+			owned[owner]++
+		}
+	}
+	share, used := slices.Max(owned)/slots.Count, float64(min(w.maxSlots(), slots.Count))
+	variance := share * (1 - share) * (1/used - 1.0/slots.Count)
+	return min(1, max(1/used, share+float64(3*math.Sqrt(variance))))
+}
+
+// maxSlots returns the most slots that the keys of w can use, given their number and their hash tags. A nil w may
+// use all.
 func (w *Workload) maxSlots() int {
 	if w == nil {
 		return slots.Count
@@ -144,20 +196,18 @@ func (w *Workload) maxSlots() int {
 	tag, isTagged := slots.Tag(w.KeyPattern)
 	switch verbs := patternVerbs(tag); {
 	case !isTagged || strings.Contains(verbs, "d"):
-		return slots.Count
+		return max(1, countOf(*w))
 	case verbs == "":
 		return 1
 	}
 	return max(1, w.Tags.Count) * max(1, len(w.Fields))
 }
 
-// sampleDrifts reports whether many more or fewer reads would find their key in the sample of group than among all
-// of its keys, either on a node or in a client.
-func (s *Settings) sampleDrifts(group []*Workload) bool {
-	// The shares of the keys that may be in the wrong state when the run ends. The limit is lower for errors
-	// that save the nodes work, because those can turn a miss into a pass.
-	const maxHarsher, maxKinder = 0.05, 0.02
+// distortionOf returns what the sample of group gets wrong, apart from evictions. Mostly, too many or too few reads
+// find their key, either on a node or in a client.
+func (s *Settings) distortionOf(group []*Workload) Distortion {
 	run, seconds := s.runTime().Seconds(), s.runTime().Seconds()
+	traffic, sample := s.trafficOf(group...), float64(group[0].StoredKeys())
 	var expired, inClients float64
 	for _, w := range group {
 		seconds = max(seconds, w.Every.Mean().Seconds()) // The run may have a whole round of a job.
@@ -165,9 +215,12 @@ func (s *Settings) sampleDrifts(group []*Workload) bool {
 			expired = max(expired, run/w.TTL.Mean().Seconds())
 		}
 		buffered := s.PeakRate(w) * w.FlushInterval.Seconds() / float64(s.Client.Processes)
-		inClients = max(inClients, buffered, float64(s.CacheOf(w).Entries+s.Proxy.Cache.Entries))
+		cached := float64(s.CacheOf(w).Entries)
+		if ttl := s.CacheOf(w).TTL.Mean().Seconds(); ttl > 0 { // A process caches only what it reads in that time.
+			cached = min(cached, traffic.reads*ttl/float64(s.Client.Processes))
+		}
+		inClients = max(inClients, buffered, cached+float64(s.Proxy.Cache.Entries))
 	}
-	traffic, sample := s.trafficOf(group...), float64(group[0].StoredKeys())
 	set := s.KeySet(group)
 	var refilledBefore, missing float64
 	if set.Settles { // The writes from before the run have filled the sample already.
@@ -175,12 +228,26 @@ func (s *Settings) sampleDrifts(group []*Workload) bool {
 	} else {
 		missing = 1 - set.Stated
 	}
+	written := min(1, traffic.creates*seconds/sample)
+	fillsUp := missing*written > maxHarsher
 	if slices.ContainsFunc(s.Events, s.erasesData) {
 		missing = 1
 	}
-	harsher := expired + refilledBefore + float64(missing*min(1, traffic.creates*seconds/sample))
+	harsher := expired + refilledBefore + float64(missing*written)
 	kinder := (float64(traffic.deletes*seconds) + inClients) / sample
-	return harsher > maxHarsher || kinder > maxKinder
+	// Even a few more hits would take much of the load off an origin.
+	shedsLoad := func(w *Workload) bool {
+		return w.RejectLocally || s.Origin.Enabled() && w.maySend(wire.Command.GetsStrings)
+	}
+	switch {
+	case inClients > maxKinder*sample || slices.ContainsFunc(group, shedsLoad):
+		return DistortsLoad
+	case fillsUp:
+		return DistortsGrowth
+	case harsher > maxHarsher || kinder > maxKinder || slices.ContainsFunc(group, s.dependsOnSingleKeys):
+		return DistortsHits
+	}
+	return Undistorted
 }
 
 // erasesData reports whether e leaves a shard without its keys.
@@ -203,19 +270,35 @@ func (s *Settings) missingWhenSettled(group []*Workload) float64 {
 	return 1 - alive/float64(countOf(*group[0]))
 }
 
-// LacksKeysFor reports whether the value of a metric means nothing, because it needs more keys than fit in a run.
-func (s *Settings) LacksKeysFor(id metric.ID) bool {
-	return id.Info().NeedsAllKeys && slices.ContainsFunc(s.Workloads, func(w Workload) bool { return w.LacksKeys })
+// LacksKeysFor reports whether the value of q means nothing, because it needs more keys than fit in a run.
+func (s *Settings) LacksKeysFor(q result.Quantity) bool {
+	info := q.Metric.Info()
+	showsGrowth := q.HasWindow() && (info.Topic == metric.AboutMemory || q.Metric == metric.EvictedKeys)
+	return slices.ContainsFunc(s.Workloads, func(w Workload) bool {
+		isSelected := cmp.Or(q.Selector["workload"], w.Name) == w.Name
+		return info.NeedsAllKeys && isSelected && w.Distortion >= DistortsHits ||
+			showsGrowth && w.Distortion >= DistortsGrowth
+	})
+}
+
+// Distorted returns the names of the workloads whose sample has at least the given distortion.
+func (s *Settings) Distorted(least Distortion) (names []string) {
+	for i := range s.Workloads {
+		if w := &s.Workloads[i]; w.Distortion >= least {
+			names = append(names, w.Name)
+		}
+	}
+	return names
 }
 
 // SamplingNote returns the note on the sample of w, which must have one.
 func (w *Workload) SamplingNote() string {
 	note := fmt.Sprintf("workload.%s: simulating a sample of %s of the %s keys. ",
 		w.Name, text.Compact.Short(float64(w.StoredKeys())), text.Compact.Short(float64(countOf(*w))))
-	if !w.LacksKeys {
+	if w.Distortion == Undistorted {
 		return note + "Memory reflects all of them, but misses and stale reads only the sample"
 	}
 	return note + fmt.Sprintf("These results depend on every key, so misses, cache hits and memory can be far off. "+
-		"Divide the keys, the rates and the primaries until at most %s keys remain, which need up to 100 bytes each",
+		"Divide the keys, the rates and the primaries until all workloads together have at most %s keys",
 		text.Compact.Short(maxRestoredKeys))
 }

@@ -16,7 +16,7 @@ func simulatedKeys(s *Scenario) string {
 	var all []string
 	for _, w := range s.Strategies[0].Settings.Workloads {
 		switch {
-		case w.LacksKeys:
+		case w.Distortion > Undistorted:
 			all = append(all, "lacking")
 		case w.Sample > 0:
 			all = append(all, "sample")
@@ -55,6 +55,15 @@ func TestWhichKeysAreSimulated(t *testing.T) {
 		{"eviction of equal keys", evicts + "node.maxmemory=2GB", "sample"},
 		{"eviction of cold keys", evicts + zipf + "node.maxmemory=2GB", "all"},
 		{"eviction from one slot", evicts + zipf + `node.maxmemory=8GB workload.w.keys="{a}:%d"`, "all"},
+		{"eviction on uneven slots", evicts + zipf + `node.maxmemory=8GB cluster.slots=["2-16383","0","1"]`, "all"},
+		{"eviction by a growing list",
+			evicts + "node.maxmemory=5GB " + other + `"x",value_size="200MB",mix={rpush=1}}`, "all all"},
+		{"eviction beside permanent keys", setex + "workload.w.ttl=24h node.maxmemory=2GB " +
+			"node.maxmemory_policy=volatile-lru " + other + `"x:%d",count=10000000}`, "sample sample"},
+		{"eviction of too many keys", evicts + zipf + "node.maxmemory=2GB workload.w.count=60000000", "lacking"},
+		{"copies of a few keys", "workload.w.copies=8 workload.w.copied_keys=10", "sample"},
+		{"copies of many keys", "workload.w.copies=8 workload.w.copied_keys=200000", "all"},
+		{"a limit on copy-on-write memory", `slo=["memory.cow.max<1GB"]`, "all"},
 		{"a flush", `workload.w.mix={set=1} event.e={at="1s",do="flushall",node="all"}`, "all"},
 		{"an empty restart", `workload.w.mix={set=1} event.e={at="1s",do="restart",node="all"}`, "all"},
 		{"two sizes of values", "workload.w.value_sizes=[{bytes=100,weight=9},{bytes=2000}]", "sample"},
@@ -62,7 +71,8 @@ func TestWhichKeysAreSimulated(t *testing.T) {
 		{"a rate limiter", "workload.w.mix={incr=1} workload.w.limit=5/s workload.w.reject_locally=true", "all"},
 		{"no eviction", "node.maxmemory=2GB", "sample"},
 		{"a small local cache", "client.cache.entries=10000 client.cache.ttl=1s", "sample"},
-		{"a large local cache", "client.cache.entries=100000 client.cache.ttl=1s", "all"},
+		{"a large local cache", "client.cache.entries=100000 client.cache.ttl=1h", "all"},
+		{"a large local cache that stays empty", "client.cache.entries=100000 client.cache.ttl=1s", "sample"},
 		{"a write buffer", "workload.w.mix={incr=1} workload.w.flush_interval=5s client.processes=1", "all"},
 		{"an origin", "origin.concurrency=10", "all"},
 		{"growing lists", "workload.w.mix={lpush=1}", "all"},
@@ -145,5 +155,21 @@ func TestPeakMemoryOfAllKeys(t *testing.T) {
 	}
 	if got := s.EstimatePeakMemory(); got < 800e6 || got > 1100e6 {
 		t.Errorf("got %d bytes, want about 920 MB", got)
+	}
+}
+
+// 100,000 new keys fill a tenth of a sample, which then grows more slowly than the real data.
+func TestSampleThatFillsUp(t *testing.T) {
+	s, err := Parse("f", []byte(tenMillionKeys), Options{
+		Set: strings.Fields("workload.w={count=500000000,prefill=0,mix={set=1}} node.maxmemory=1TB"),
+		SLO: []string{"memory.max from 9s to 10s < 1GB", "memory.max < 1TB"},
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+	for i, want := range []bool{true, false} {
+		if got := s.Strategies[0].Settings.LacksKeysFor(s.SLO[i].Quantity); got != want {
+			t.Errorf("%s: LacksKeysFor = %t, want %t", s.SLO[i].Expr, got, want)
+		}
 	}
 }

@@ -451,10 +451,29 @@ func (e *experiment) judge(t threshold.Threshold, paired [][]*sample) result.Thr
 		measured.Verdict, measured.AtLeast = result.Inconclusive, true
 		measured.Reason = "only a lower bound: still in progress when the run ended"
 	}
+	if e.lacksKeys(t, measured.Verdict) {
+		measured.Verdict, measured.LacksKeys = result.Inconclusive, true
+		measured.Reason = "it depends on every key, and only a sample of the keys fits"
+	}
 	if e.scenario.Basis.Invented() != nil {
 		measured.Verdict, measured.Reason = result.Inconclusive, "an input of the scenario is invented"
 	}
 	return measured
+}
+
+// lacksKeys reports whether a sample of the keys voids the verdict on t. If the sample lightens the load, a missed
+// objective still stands.
+func (e *experiment) lacksKeys(t threshold.Threshold, verdict result.Verdict) bool {
+	isMain := !t.IsDefault || t.Quantity.IsLatency() // The other defaults would only repeat the doubt.
+	needsWholeLoad := isMain && (verdict != result.Fail || !t.IsObjective())
+	lacks := func(strategy string, q result.Quantity) bool {
+		return slices.ContainsFunc(e.specs, func(p *runSpec) bool {
+			s := &p.strategy.Settings
+			return p.strategy.Name == strategy &&
+				(s.LacksKeysFor(q) || needsWholeLoad && s.Distorted(scenario.DistortsLoad) != nil)
+		})
+	}
+	return lacks(t.Strategy, t.Quantity) || t.Reference != nil && lacks(t.Reference.Strategy, t.Reference.Quantity)
 }
 
 // limitsRecovery reports whether t is a fixed, finite limit on the recovery time.

@@ -24,6 +24,7 @@ func statedSLO(s *scenario.Scenario, strategy string) (all []result.Condition) {
 // whether a strategy is acceptable.
 func (e *experiment) judgeSLO(s *result.Strategy, settings *scenario.Settings, paired [][]*sample) result.SLO {
 	slo := result.SLO{Verdict: result.Pass, Distance: 1, Invented: e.scenario.Basis.Invented()}
+	slo.Sampled = settings.Distorted(scenario.DistortsHits)
 	// The time that the runs need in all and for their events, in seconds since their start.
 	until, lastEvent := 0.0, 0.0
 	if !e.scenario.IsExcerpt() {
@@ -52,10 +53,6 @@ func (e *experiment) judgeSLO(s *result.Strategy, settings *scenario.Settings, p
 		if e.dependsOnStart(t, judged.Verdict, s, paired) {
 			judged.Verdict, judged.DependsOnStart = result.Inconclusive, true
 			judged.Reason = "the run has not settled, and its start decides the verdict"
-		}
-		if settings.LacksKeysFor(t.Quantity.Metric) {
-			judged.Verdict, judged.LacksKeys = result.Inconclusive, true
-			judged.Reason = "it depends on every key, and only a sample of the keys fits"
 		}
 		if slo.Unfinished != nil && slices.Contains(e.values(s.Name, t.Quantity, paired), unknowable) {
 			judged.Verdict = result.Inconclusive // Its window may be yet to come.
