@@ -58,6 +58,12 @@ func (s *Spec) EachUnsampled(yield func(keys, share float64)) {
 	}
 }
 
+// HottestShare estimates the share of the operations that the most popular of count keys gets.
+func (p Popularity) HottestShare(count int) float64 {
+	hottest := p.bands(max(1, count))[0]
+	return hottest.share / hottest.keys
+}
+
 // DistinctKeys estimates how many of count keys are used by the given number of random operations.
 func (p Popularity) DistinctKeys(count int, operations float64) (keys float64) {
 	for _, b := range p.bands(count) {

@@ -98,12 +98,13 @@ func (s *Settings) affectedShare(e *fault.Event) float64 {
 	return float64(nodes.CountPrimaries(selectors)) / float64(s.Cluster.Primaries)
 }
 
-// rateTo returns the operations per second that need a given share of the primaries, if the load is even. Closed
+// rateTo returns the ops/s that need a given share of the primaries, if the hot keys are there. Closed
 // loops and buffered writes are left out, because they do not pile up.
 func (s *Settings) rateTo(share float64) (rate float64) {
 	for i := range s.Workloads {
-		if w := &s.Workloads[i]; !w.IsClosedLoop() && !w.BuffersWrites() {
-			rate += float64(s.meanRate(w) * min(1, share*float64(w.BatchSize())))
+		if w := &s.Workloads[i]; share > 0 && !w.IsClosedLoop() && !w.BuffersWrites() {
+			hottest := max(1/float64(w.maxSlots()), w.Popularity.HottestShare(countOf(*w)))
+			rate += float64(s.meanRate(w) * min(1, max(share, hottest)*float64(w.BatchSize())))
 		}
 	}
 	return rate

@@ -68,3 +68,18 @@ func TestOutageNote(t *testing.T) {
 		}
 	}
 }
+
+// All 60k increments per second wait for one of 15 primaries, for the remaining 10 s.
+func TestHangingOperationsOfHotKey(t *testing.T) {
+	s, err := Parse("f", []byte(`duration = "10s"
+		cluster.primaries = 15
+		client.library = "lettuce"
+		workload.w = { kind = "counter", key = "c", rate = "60k/s" }
+		event.e = { at = "1s", do = "crash-host", node = "primary of key c" }`), Options{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	if got := s.Strategies[0].Settings.hangingOperations(); got != 600_000 {
+		t.Errorf("got %v operations, want 600,000", got)
+	}
+}
