@@ -24,7 +24,7 @@ func TestLosesWork(t *testing.T) {
 // for at least 95% of the faults that have one. Each case of the sample has a fix that holds.
 func TestAdvice(t *testing.T) {
 	tier.Slow(t)
-	sample := []uint64{2, 13, 24, 35, 46, 57}
+	sample := []uint64{2, 11, 13, 24, 35, 46, 57}
 	seeds := tier.Corpus(t, sample, seedRange(0, 60))
 	board := make(Scoreboard, len(seeds))
 	t.Run("seed", func(t *testing.T) {
