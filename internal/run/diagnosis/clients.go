@@ -382,9 +382,16 @@ func detectStaleReads(p *pass) {
 			setting(true, "client.check_replicas",
 				"clients do not skip replicas that are out of sync (client.check_replicas)").SLOs = missed
 	}
-	if cost.StaleRate > maxErrorRate || cost.StaleRate > 0 && p.wanted() {
-		p.report(result.Minor, nil, "%s of reads return stale data, %s old on average",
-			percent(result.Share, cost.StaleRate), duration("age", cost.StaleAge)).
+	var stalest result.Workload
+	for _, w := range p.s.Workloads {
+		if w.StaleRate > stalest.StaleRate {
+			stalest = w
+		}
+	}
+	if stalest.StaleRate > maxErrorRate || stalest.StaleRate > 0 && p.wanted() {
+		p.report(result.Minor, nil, "%s of reads%s return stale data, %s old on average",
+			percent(result.Share, stalest.StaleRate), either(len(p.s.Workloads) > 1, " in "+stalest.Name, ""),
+			duration("age", stalest.StaleAge)).
 			setting(readFrom != "", readFrom,
 				`with %s "%s", reads go to replicas, which lag behind their primaries`, readFrom, policy).
 			setting(expiring != "", expiring.Join("invalidate"),
