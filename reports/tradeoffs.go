@@ -159,6 +159,8 @@ func formatLimitation(c result.TradeOff) string {
 			return share + " less data per request in " + c.Subject
 		}
 		return "does " + share + " less work in " + c.Subject
+	case result.MoreMisses:
+		return share + " more of the requests in " + c.Subject + " miss their key"
 	case result.WorkloadOff:
 		return "turns off the workload " + c.Subject
 	case result.RefusedWork:

@@ -51,6 +51,7 @@ const (
 	// These kinds are about work that is not done. All but LostMessages name a workload.
 	LessWork     TradeOffKind = "less-work"     // share of the baseline's useful work that is left out
 	LessData     TradeOffKind = "less-data"     // likewise, if there are as many operations but each does less
+	MoreMisses   TradeOffKind = "more-misses"   // likewise, if that is because its keys are evicted
 	WorkloadOff  TradeOffKind = "workload-off"  // it has no operations; no value
 	RefusedWork  TradeOffKind = "refused-work"  // share of the operations that clients refuse without asking a node
 	FailingWork  TradeOffKind = "failing-work"  // share of the operations that fail, if most do
@@ -69,7 +70,7 @@ const (
 
 // SkipsWork reports whether t leaves out some of a workload's work.
 func (t TradeOff) SkipsWork() bool {
-	return t.Kind == LessWork || t.Kind == LessData || t.Kind == WorkloadOff
+	return t.Kind == LessWork || t.Kind == LessData || t.Kind == MoreMisses || t.Kind == WorkloadOff
 }
 
 // IsCondition reports whether t is something that must be true of the application, rather than a cost.

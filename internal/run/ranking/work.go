@@ -42,6 +42,9 @@ func (c comparison) skippedWork() (all []result.TradeOff) {
 			if w.Queue == nil && w.Job == nil && w.Offered > 0 && w.Offered == was.Offered {
 				t.Kind = result.LessData
 				t.Needs, t.Unit = c.smallerRequest(w, was)
+				if !t.IsCondition() && c.s.Cost.MemoryNeeded > max(1, c.ref.Cost.MemoryNeeded) {
+					t.Kind = result.MoreMisses
+				}
 			}
 			all = append(all, t)
 		}
