@@ -1,6 +1,7 @@
 package checker
 
 import (
+	"math"
 	"slices"
 
 	"hotslot/sim/keyspace"
@@ -15,6 +16,8 @@ type KeyPlacement struct {
 	Stranded int
 	Missing  int                         // keys that no running node has, excluding deleted, evicted and expired keys
 	Losses   [keyspace.NumLossCauses]int // missing keys, broken down by how the last copy was lost
+
+	weight float64 // Missing before it is rounded; a key of a sample counts for all that it represents
 }
 
 // LocateKeys counts the keys that are duplicated, stranded or missing.
@@ -98,8 +101,10 @@ func (c *Checker) locate(p *KeyPlacement, holders []int, slot slots.Slot, rank i
 		if down {
 			loss = keyspace.Down
 		}
-		p.Missing++
-		p.Losses[loss]++
+		p.weight += c.Keys.WeightOf(key)
+		keys := int(math.Round(p.weight)) - p.Missing
+		p.Missing += keys
+		p.Losses[loss] += keys
 	}
 }
 
