@@ -394,6 +394,10 @@ var clientClaims = []claim{
 		w := workloadIn(f.Strategy, f.names[0])
 		return []bounds{about(w.CommandsPerRead, 0.05), {0.95 * w.Latency.P50 / 1e6, w.Latency.P99.Mean / 1e6}}
 	}},
+	{`# of reads in ~ return stale data, # old`, func(f *facts) []bounds {
+		w := workloadIn(f.Strategy, f.names[0])
+		return is(w.StaleRate, w.StaleAge/1e6)
+	}},
 	{`# of reads return stale data, # old`, func(f *facts) []bounds {
 		return is(f.Cost.StaleRate, f.Cost.StaleAge/1e6)
 	}},
