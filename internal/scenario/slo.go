@@ -113,7 +113,6 @@ func defaultSLO(s *Settings, strategy string) (all []threshold.Threshold) {
 		}
 	}
 	hasLoad := len(s.Workloads) > 0
-	isOpenLoop := slices.ContainsFunc(s.Workloads, func(w Workload) bool { return w.Workers == 0 || !w.Every.IsZero() })
 	hasFault := slices.ContainsFunc(s.Events, func(e fault.Event) bool { return e.Do.Has(fault.Fault) })
 	buffersWrites := slices.ContainsFunc(s.Workloads, func(w Workload) bool { return w.BuffersWrites() })
 	mayRejectWrites := s.Node.Maxmemory > 0 && !strings.HasPrefix(s.Node.MaxmemoryPolicy, "allkeys-")
@@ -146,7 +145,7 @@ func defaultSLO(s *Settings, strategy string) (all []threshold.Threshold) {
 	add(mayRejectWrites, metric.MemoryTimeToFull, fmt.Sprintf("> %gh", metric.Horizon.Hours()))
 	add(MissingSetting(metric.AboutContainer, s) == "", metric.MemoryContainerMax, "<= 100%")
 	add(hasLoad, metric.ErrorsRate, when+"< 0.1%")
-	add(isOpenLoop, metric.Overloaded, "== 0")
+	add(hasLoad, metric.Overloaded, "== 0")
 	add(hasLoad, metric.P99, when+"< 1s")
 	add(len(s.Workloads) > 1, metric.WorkloadsFailing, when+"== 0")
 	add(hasLoad && hasOutage, metric.Unanswered, "== 0") // Their callers do not recover with the service.

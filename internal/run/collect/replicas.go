@@ -8,8 +8,9 @@ import (
 
 // LaggingReplicas returns the replicas that apply their primary's writes more slowly than they come. Their lowest lag
 // rises from each quarter of the measured interval to the next, leaving out the first. A replica that applies nothing
-// in the last quarter is cut off, and not overloaded.
+// in one of them is cut off or delayed, and not overloaded.
 func (r *Run) LaggingReplicas() (nodes []int) {
+	const rounding = 1 // sample, by which a constant lag varies; an overload must be about 3% to exceed that
 	for node, samples := range r.cl.OffsetSamples {
 		lags := afterWarmup(r.cl, lagsOf(samples))
 		quarter := len(lags) / 4
@@ -17,8 +18,12 @@ func (r *Run) LaggingReplicas() (nodes []int) {
 			continue
 		}
 		lowest := func(fromEnd int) int { return slices.Min(lags[len(lags)-fromEnd*quarter:][:quarter]) }
-		advances := samples[len(samples)-1].Applied > samples[len(samples)-quarter].Applied
-		if advances && lowest(3) < lowest(2) && lowest(2) < lowest(1) {
+		advances := func(fromEnd int) bool {
+			part := samples[len(samples)-fromEnd*quarter:][:quarter]
+			return part[quarter-1].Applied > part[0].Applied
+		}
+		grows := lowest(3) > 0 && min(lowest(2)-lowest(3), lowest(1)-lowest(2)) > rounding
+		if grows && advances(3) && advances(2) && advances(1) {
 			nodes = append(nodes, node)
 		}
 	}

@@ -8,6 +8,7 @@ import (
 
 	"hotslot/internal/metric"
 	"hotslot/internal/run/lab"
+	"hotslot/internal/scenario"
 	"hotslot/internal/text"
 	"hotslot/result"
 )
@@ -39,7 +40,14 @@ func (s *Searcher) MaxThroughput(ctx context.Context, q Query) (*result.Strategy
 	if err != nil {
 		return nil, err
 	}
-	limitsLoad := func(l result.Condition) bool { return !l.IsDefault || l.Caps(metric.Overloaded) }
+	t, err := s.trial(q)
+	if err != nil {
+		return nil, err
+	}
+	isOpenLoop := slices.ContainsFunc(t.Settings().Workloads, func(w scenario.Workload) bool {
+		return w.Workers == 0 || !w.Every.IsZero()
+	})
+	limitsLoad := func(l result.Condition) bool { return !l.IsDefault || isOpenLoop && l.Caps(metric.Overloaded) }
 	if q.Headroom.CPU == 0 && !slices.ContainsFunc(target.Limits, limitsLoad) {
 		return nil, ErrUnlimited
 	}
