@@ -178,6 +178,8 @@ func formatLimitation(c result.TradeOff) string {
 			return "changes the traffic pattern of " + c.Subject
 		}
 		return text.Factor(c.Value) + " the rate of " + c.Subject
+	case result.OtherPurpose:
+		return "changes the purpose of " + c.Subject
 	case result.OtherAssumption:
 		return "changes an assumption of the model (" + c.Subject + ")"
 	case result.EventOff:

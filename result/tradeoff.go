@@ -64,6 +64,7 @@ const (
 	EventOff      TradeOffKind = "event-off"      // a fault, a restart or a migration does not happen; no value
 	EventChanged  TradeOffKind = "event-changed"  // a fault is new or has other settings; no value
 	WindowChanged TradeOffKind = "window-changed" // the duration or the warm-up differs; no value
+	OtherPurpose  TradeOffKind = "other-purpose"  // of a workload; no value
 	// a constant of the model, which is the subject, differs; no value
 	OtherAssumption TradeOffKind = "other-assumption"
 )

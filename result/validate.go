@@ -202,5 +202,5 @@ func (k TradeOffKind) validate() error {
 		LostDurability, BufferedWrites, CrossSlotErrors, WritesLost, FewerReplicas, MoreHardware, RenamedKeys,
 		SplitKeys, DroppedTag, OtherVersion, LessData, MoreMisses,
 		LessWork, WorkloadOff, RefusedWork, FailingWork, DroppedJobs, LostMessages, OtherLoad, EventOff,
-		EventChanged, WindowChanged, OtherAssumption)
+		EventChanged, WindowChanged, OtherPurpose, OtherAssumption)
 }

@@ -22,7 +22,7 @@ type Spec struct {
 	Name string
 	Kind Kind `toml:"kind" common:"true" list:"workloads" about:"type of workload; see simulate list workloads"`
 
-	Purpose Purpose `toml:"purpose" default-queue:"queue" choices:"cache, counter, rate-limiter, lock, session-store, leaderboard, queue" about:"what the keys are for, which decides whether they may be evicted and which fixes suit them; unknown by default, except for a queue"`
+	Purpose Purpose `toml:"purpose" class:"question/purpose" default-queue:"queue" choices:"cache, counter, rate-limiter, lock, session-store, leaderboard, queue" about:"what the keys are for, which decides whether they may be evicted and which fixes suit them; unknown by default, except for a queue"`
 
 	// Key is the key of a counter. Other kinds name their keys with KeyPattern, in which %d
 	// is the key number from 0 to Count-1 (%016d pads it to 16 digits), %t is the tag, %f

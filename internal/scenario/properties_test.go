@@ -13,7 +13,7 @@ import (
 // Every setting that a strategy can change says what that takes.
 func TestEverySettingHasProperties(t *testing.T) {
 	valid := map[string][]string{
-		"class": {"system", "assumption",
+		"class": {"system", "assumption", "question/purpose",
 			"question/period", "question/rate", "question/schedule", "question/popularity", "question/occasion"},
 		"fixed": {"", "by price"},
 		"grid":  {"", "true", "false"},

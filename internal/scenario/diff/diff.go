@@ -34,7 +34,7 @@ type Difference struct {
 func Of(before, after *scenario.Settings, chosen patch.Patch) Difference {
 	v := sides{before, after}
 	d := Difference{Caveats: v.caveats(chosen)}
-	d.Question = slices.Concat(v.otherLoad(), v.otherEvents(), v.otherAssumptions(chosen))
+	d.Question = slices.Concat(v.otherLoad(), v.otherPurposes(), v.otherEvents(), v.otherAssumptions(chosen))
 	if !scenario.Agree(before, after, scenario.RunKeys(scenario.ClassPeriod)...) {
 		d.Question = append(d.Question, result.TradeOff{Kind: result.WindowChanged})
 	}
@@ -57,6 +57,17 @@ func (v sides) otherAssumptions(chosen patch.Patch) []result.TradeOff {
 		}
 	}
 	return nil
+}
+
+// otherPurposes returns the workloads whose keys are said to be for something else.
+func (v sides) otherPurposes() (all []result.TradeOff) {
+	for i := range v.before.Workloads {
+		was := &v.before.Workloads[i]
+		if is := v.after.Workload(was.Name); is != nil && was.Purpose != "" && was.Purpose != is.Purpose {
+			all = append(all, result.TradeOff{Kind: result.OtherPurpose, Subject: was.Name})
+		}
+	}
+	return all
 }
 
 // otherLoad returns the change to the whole load, and those to single workloads. A workload whose load new ones
