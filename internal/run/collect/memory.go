@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"math"
 	"slices"
+	"strings"
 
 	"hotslot/internal/metric"
 	"hotslot/sim/cluster"
@@ -134,15 +135,39 @@ func evictedNeeded(q *query) float64 {
 // DisplacedKeys returns how many of the keys that must be kept node i has to evict within [metric.Horizon].
 func (r *Run) DisplacedKeys(i int) float64 { return r.projections[i].displaced }
 
-// mayEvictNeeded reports whether a primary with such keys fills up, and the run does not show what it then evicts.
+// mayEvictNeeded reports whether a primary fills up while it has keys that must be kept, and that are not sure to be
+// used again, or to expire, before it has replaced its other keys.
 func mayEvictNeeded(q *query) bool {
+	turnover := never // seconds for which an unused key lasts under LRU
 	for i, p := range q.run.projections {
-		fillsUp := p.fullAt < metric.Horizon.Seconds()
-		if fillsUp && p.atRisk > 0 && p.displaced == 0 && q.nodes.usage(i).Evictions.Count == 0 {
-			return true
+		if p.atRisk == 0 || p.displaced > 0 || p.fullAt >= metric.Horizon.Seconds() {
+			continue
 		}
+		db, lasts := q.cl.Nodes[i].DB(), p.fullAt
+		if evicted := float64(q.nodes.usage(i).Evictions.Count); evicted > 0 {
+			keys, _ := db.UsedMemory()
+			_, kept := q.cl.Outlooks[i].Needed(0, 0)
+			lasts = (float64(keys) + db.Unsimulated().Keys) * (1 - kept/p.used) * MeasuredSeconds(q.cl) / evicted
+		}
+		turnover = min(turnover, lasts)
 	}
-	return false
+	if turnover == never {
+		return false
+	}
+	const uses = 20 // per turnover, with which a key is practically never idle for that long
+	scope, order, _ := strings.Cut(q.cl.Config.Node.MaxmemoryPolicy, "-")
+	rates := q.cl.Config.KeyRates(func(int, wire.Command) bool { return true })
+	return slices.ContainsFunc(q.cl.Config.KeySets, func(set cluster.KeySet) bool {
+		if !set.MustBeKept || scope == "volatile" && !set.Expires || set.First == set.End {
+			return false
+		}
+		isHot := slices.Min(rates[set.First:set.End])/set.Weight()*turnover > uses
+		expiresFirst := set.Expires && !slices.ContainsFunc(q.clients.workloads, func(w Workload) bool {
+			return w.First == set.First && w.Spec.TTL.Mean().Seconds() > turnover/2 // LRU is only approximate.
+		})
+		isSafe := order == "lru" && (isHot || expiresFirst) || order == "lfu" && isHot
+		return !isSafe
+	})
 }
 
 // FullestContainer returns the node whose data and copy-on-write memory add up to the most, and both amounts in
