@@ -196,6 +196,9 @@ func (m *Main) review(ctx context.Context, file string, f *reviewFlags) error {
 	r, err := review.Run(ctx, s, f.Options)
 	switch {
 	case r != nil:
+	case errors.Is(err, review.ErrLacksKeys):
+		m.warn("%s: %v", file, review.ErrLacksKeys)
+		return exitInconclusive
 	case errors.As(err, new(review.InputError)):
 		return m.fail(inputError(file + ": " + err.Error()))
 	case err != nil:

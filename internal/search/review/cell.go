@@ -51,13 +51,14 @@ func (t *table) find(d design, demand result.Demand) *cell {
 	return nil
 }
 
-// hasMissed reports whether c shows that its design is too small. A run that is too short to decide does not.
+// hasMissed reports whether c shows that its design is too small. A run that cannot decide does not.
 func (c *cell) hasMissed() bool {
 	if c.checks == nil {
 		return true
 	}
 	slo := &c.checks.Deciding().SLO
-	return slo.Verdict == result.Fail || !slo.IsMet() && len(slo.Unfinished) == 0 && !slo.DependsOnStart()
+	cannotDecide := len(slo.Unfinished) > 0 || slo.DependsOnStart() || slo.LacksKeys()
+	return slo.Verdict == result.Fail || !slo.IsMet() && !cannotDecide
 }
 
 // isPlain reports whether c has plain runs.
@@ -92,6 +93,16 @@ func (r *reviewer) query(d design, demand result.Demand, f capacity.Fidelity) ca
 	return q
 }
 
+// ErrLacksKeys ends a review in which a design cannot be judged under the demand of the forecast.
+var ErrLacksKeys = errors.New("the plan has more keys than fit in a run, and a sample cannot decide the SLO. " +
+	"Divide the keys, the rates and the primaries by the same number")
+
+// lacksKeys reports whether checks have no verdict because only a sample of the keys fits.
+func lacksKeys(checks result.Checks) bool {
+	slo := &checks.Deciding().SLO
+	return slo.Verdict == result.Inconclusive && slo.LacksKeys()
+}
+
 // measure returns the cell of d under a demand, with runs of at least the given fidelity unless simpler ones have
 // missed. Errors are those of [capacity.Searcher.Check], except that an invalid design gives a cell that has missed.
 func (r *reviewer) measure(ctx context.Context, d design, demand result.Demand, f capacity.Fidelity) (*cell, error) {
@@ -107,6 +118,8 @@ func (r *reviewer) measure(ctx context.Context, d design, demand result.Demand, 
 		checks = nil
 	} else if err != nil {
 		return nil, err
+	} else if peak := peakOf(r.phases); lacksKeys(checks) && demand.Data <= peak.Data && demand.Load <= peak.Load {
+		return nil, ErrLacksKeys
 	}
 	if c == nil {
 		c = new(cell)

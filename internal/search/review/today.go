@@ -120,6 +120,8 @@ func (r *reviewer) firstMonth(ctx context.Context, last int, misses func(*cell) 
 		c, err := r.measure(ctx, r.today, r.inMonth(month), capacity.Plain)
 		switch {
 		case err != nil:
+		case lacksKeys(c.checks): // Nothing can be said of the months after the forecast.
+			passed, missed = last, last+1
 		case misses(c):
 			missed = month
 		default:
