@@ -145,7 +145,9 @@ func (f *finding) describeData(p *pass, i int) *finding {
 	n := &p.cl.Config.Node
 	return f.add(next > 0 && p.s.Nodes[i].Memory > 2*next, "; no other primary holds more than %s", size("next", next)).
 		setting(true, "node.maxmemory", "the memory limit (maxmemory) is %s, and maxmemory-policy is %s",
-			size("limit", float64(n.Maxmemory)), n.MaxmemoryPolicy)
+			size("limit", float64(n.Maxmemory)), n.MaxmemoryPolicy).
+		setting(p.cl.Config.MemoryLimit > 0, "node.memory_limit", "the container has %s (node.memory_limit)",
+			size("container", float64(p.cl.Config.MemoryLimit)))
 }
 
 func detectOutOfMemory(p *pass) {
