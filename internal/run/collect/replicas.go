@@ -6,28 +6,32 @@ import (
 	"hotslot/sim/cluster"
 )
 
-// LaggingReplicas returns the replicas that apply their primary's writes more slowly than they come. Their lowest lag
-// rises from each quarter of the measured interval to the next, leaving out the first. A replica that applies nothing
-// in one of them is cut off or delayed, and not overloaded.
+// LaggingReplicas returns the replicas that apply their primary's writes more slowly than they come, throughout the
+// measured interval or its second half.
 func (r *Run) LaggingReplicas() (nodes []int) {
-	const rounding = 1 // sample, by which a constant lag varies; an overload must be about 3% to exceed that
 	for node, samples := range r.cl.OffsetSamples {
-		lags := afterWarmup(r.cl, lagsOf(samples))
-		quarter := len(lags) / 4
-		if quarter == 0 {
-			continue
-		}
-		lowest := func(fromEnd int) int { return slices.Min(lags[len(lags)-fromEnd*quarter:][:quarter]) }
-		advances := func(fromEnd int) bool {
-			part := samples[len(samples)-fromEnd*quarter:][:quarter]
-			return part[quarter-1].Applied > part[0].Applied
-		}
-		grows := lowest(3) > 0 && min(lowest(2)-lowest(3), lowest(1)-lowest(2)) > rounding
-		if grows && advances(3) && advances(2) && advances(1) {
+		lags := lagsOf(samples)
+		measured := len(afterWarmup(r.cl, lags))
+		if lagGrows(samples, lags, measured/4) || lagGrows(samples, lags, measured/8) {
 			nodes = append(nodes, node)
 		}
 	}
 	return nodes
+}
+
+// lagGrows reports whether the lowest lag rises in each of the last three parts of a run, which have the given number
+// of samples. A replica that is unlinked or applies nothing in one of them is cut off or delayed, and not overloaded.
+func lagGrows(samples []cluster.OffsetSample, lags []int, size int) bool {
+	const parts, rounding = 3, 1 // Even a constant lag varies by a sample.
+	var lowest []int
+	for from := len(samples) - parts*size; from < len(samples); from += size {
+		part := samples[from:][:size]
+		if part[size-1].Applied <= part[0].Applied || slices.Contains(part, cluster.OffsetSample{}) {
+			return false
+		}
+		lowest = append(lowest, slices.Min(lags[from:][:size]))
+	}
+	return lowest != nil && min(lowest[1]-lowest[0], lowest[2]-lowest[1]) > rounding
 }
 
 // lagsOf returns, for each sample, how many samples earlier the primary already had more than the replica has now.
