@@ -239,6 +239,9 @@ func (s *Settings) KeySet(group []*Workload) cluster.KeySet {
 		isRecorded := w.Recording != nil || s.ApplicationOf(w.Name) != nil
 		hasUnknownWrites = hasUnknownWrites || writes && isJob || isRecorded || w.Polls()
 		set.MustBeKept = set.MustBeKept || w.Purpose.NeedsRetention()
+		set.DivertsReads = set.DivertsReads || s.ReadFromOf(w).UsesReplicas() || s.CacheOf(w).Entries > 0 ||
+			s.Proxy.Cache.Enabled()
+		set.Lifetime = max(set.Lifetime, w.TTL.Mean().Seconds())
 		set.Expires = set.Expires || !w.TTL.IsZero()
 		set.IsSequential = set.IsSequential || writes && (isJob || w.Popularity.Kind == "sequential")
 		set.HasWeightedTags = set.HasWeightedTags || len(w.TagWeights) > 0
@@ -253,6 +256,12 @@ func (s *Settings) KeySet(group []*Workload) cluster.KeySet {
 		set.Settles = s.Origin.Warm == nil && s.Origin.FillTime == 0
 	default:
 		set.Settles = set.Expires && !hasSize && !hasUnknownWrites
+	}
+	if isCached {
+		set.Lifetime = max(set.Lifetime, cmp.Or(s.Origin.TTL.Mean().Seconds(), math.Inf(1)))
+	}
+	if t := s.trafficOf(group...); set.Lifetime == 0 || t.overwrites > t.expires {
+		set.Lifetime = math.Inf(1)
 	}
 	set.Expires = set.Expires || isCached && !s.Origin.TTL.IsZero()
 	if set.Settles && !hasSize {

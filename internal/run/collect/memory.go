@@ -156,15 +156,13 @@ func mayEvictNeeded(q *query) bool {
 	}
 	const uses = 20 // per turnover, with which a key is practically never idle for that long
 	scope, order, _ := strings.Cut(q.cl.Config.Node.MaxmemoryPolicy, "-")
-	rates := q.cl.Config.KeyRates(func(int, wire.Command) bool { return true })
 	return slices.ContainsFunc(q.cl.Config.KeySets, func(set cluster.KeySet) bool {
 		if !set.MustBeKept || scope == "volatile" && !set.Expires || set.First == set.End {
 			return false
 		}
+		rates := q.cl.Config.KeyRates(func(_ int, c wire.Command) bool { return c.Writes() || !set.DivertsReads })
 		isHot := slices.Min(rates[set.First:set.End])/set.Weight()*turnover > uses
-		expiresFirst := set.Expires && !slices.ContainsFunc(q.clients.workloads, func(w Workload) bool {
-			return w.First == set.First && w.Spec.TTL.Mean().Seconds() > turnover/2 // LRU is only approximate.
-		})
+		expiresFirst := set.Lifetime < turnover/2 // LRU is only approximate.
 		isSafe := order == "lru" && (isHot || expiresFirst) || order == "lfu" && isHot
 		return !isSafe
 	})
