@@ -36,12 +36,9 @@ var (
 		Area:  result.Topology,
 		Doc:   "a replica's lag keeps growing until the end of the run",
 	}, func(p *pass) {
-		if all := p.LaggingReplicas(); all != nil {
-			samples := p.cl.OffsetSamples[all[0]]
-			last := samples[len(samples)-1]
+		if all := p.LaggingReplicas(); all != nil && !p.FallsBehind() { // Otherwise it is a symptom of that overload.
 			p.report(result.Failing, refs(p.nodeRef(all[0])),
-				"%s cannot keep up with the writes of its primary, and ends the run %s behind%s",
-				p.name(all[0]), size("lag", float64(last.Written-last.Applied)), others(len(all)-1))
+				"%s cannot keep up with the writes of its primary, so its lag keeps growing", p.name(all[0]))
 		}
 	})
 
