@@ -1,10 +1,11 @@
 package swarm
 
 import (
+	"fmt"
+	"os"
+	"strings"
 	"testing"
-	"time"
 
-	"hotslot/internal/run/experiment"
 	"hotslot/internal/scenario"
 	"hotslot/internal/testutil/tier"
 	"hotslot/result"
@@ -13,21 +14,44 @@ import (
 
 // On random scenarios, removing what the advice blames relieves the problem, run repeats its rows, and the
 // headlines are true.
+//
+// The scenarios were drawn once and saved, because each new setting or metric changes what a seed draws.
 func TestAdvice(t *testing.T) {
 	tier.Slow(t)
-	first := tier.Corpus(t, 3, 1) // The first two seeds take longer than all the others.
-	const last = 8
-	got, err := Run(
-		t.Context(),
-		Options{Seed: uint64(first), Seeds: last - first + 1, Duration: time.Second, Advice: true, Fixes: true},
-		experiment.Shard{},
-		func(f *Failure) {
-			t.Error(f)
-		},
-	)
-	if err != nil || got.Tally[blameHolds] == 0 || got.Tally[claimsHold] == 0 {
-		t.Errorf("got %v, %v", got.Tally, err)
+	dir, err := newScenarioDir()
+	if err != nil {
+		t.Fatal(err)
 	}
+	defer os.RemoveAll(dir)
+	o, total := Options{Fixes: true, dir: dir}, Tally{}
+	const last = 8
+	for seed := tier.Corpus[uint64](t, 3, 1); seed <= last; seed++ { // The first two take longer than all the others.
+		tally, failure := o.judgeAdvice(t.Context(), seed, readDraft(t, fmt.Sprintf("testdata/advice/%d.toml", seed)))
+		if failure != nil {
+			t.Error(failure)
+		}
+		total.merge(tally)
+	}
+	if total[blameHolds] == 0 || total[claimsHold] == 0 {
+		t.Errorf("got %v", total)
+	}
+}
+
+// readDraft reads what [draft.String] has written for a draft without thresholds.
+func readDraft(t *testing.T, file string) (d draft) {
+	text, err := os.ReadFile(file)
+	if err != nil {
+		t.Fatal(err)
+	}
+	table := ""
+	for line := range strings.Lines(string(text)) {
+		if key, value, ok := strings.Cut(strings.TrimSpace(line), " = "); ok {
+			d = append(d, setting{table, key, value})
+		} else if key != "" {
+			table = strings.Trim(key, "[]")
+		}
+	}
+	return d
 }
 
 // The judge accepts the advice on a hot counter, and rejects a wrong culprit and a row from other seeds.
