@@ -138,7 +138,7 @@ type TodaysCluster struct {
 	Now    *Cell `json:"now,omitempty"`
 	AtPeak *Cell `json:"at_peak,omitempty"` // under the highest demand of the period
 	// With growth, Limit says when it first misses any limit. Breakdown says when it misses one that is not merely
-	// about headroom, and is nil unless that is within the period.
+	// about headroom, and is nil unless that is within the period. Limit is nil if a later month cannot be judged.
 	Limit     *Deadline `json:"limit,omitempty"`
 	Breakdown *Deadline `json:"breakdown,omitempty"`
 	// Without growth, MaxLoad is the capacity of the cluster with today's data and the review's limits.

@@ -2,6 +2,7 @@ package review
 
 import (
 	"context"
+	"errors"
 	"math"
 	"slices"
 
@@ -90,9 +91,9 @@ func (r *reviewer) findAlternatives(ctx context.Context) error {
 		}
 		for _, f := range []capacity.Fidelity{capacity.Estimated, capacity.Plain} {
 			p, err := r.search(ctx, l.question, f)
-			if err != nil {
+			if err != nil && !errors.Is(err, ErrLacksKeys) {
 				return err
-			} else if !isWanted(p) {
+			} else if err != nil || !isWanted(p) {
 				break
 			}
 			if f == capacity.Plain {

@@ -3,6 +3,7 @@ package review
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -71,6 +72,10 @@ func (r *reviewer) vary(ctx context.Context, a *assumption) error {
 			}
 		}
 		c, err := r.measure(ctx, d, demand, capacity.Plain)
+		if errors.Is(err, ErrLacksKeys) { // An earlier stage must not speak for the whole plan.
+			a.cell = nil
+			return nil
+		}
 		if err != nil || c.checks == nil {
 			return err
 		}
@@ -90,10 +95,15 @@ func (r *reviewer) resize(ctx context.Context, d duty) (*cell, error) {
 	phase := result.Phase{Demand: d.Demand, Hours: scenario.HoursPerMonth}
 	q := question{families: []family{d.family}, phases: []result.Phase{phase}, replacesToday: true}
 	p, err := r.search(ctx, q, capacity.Plain)
-	if p == nil {
+	if errors.Is(err, ErrLacksKeys) {
+		return nil, nil
+	} else if p == nil {
 		return nil, err
 	}
-	return r.find(p.stages[0].design, d.Demand), err
+	if c := r.find(p.stages[0].design, d.Demand); c != nil && c.checks.Passed() {
+		return c, err
+	}
+	return nil, err
 }
 
 // higherDemand returns the assumption that the forecast is right.
