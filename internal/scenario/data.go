@@ -260,7 +260,7 @@ func (s *Settings) KeySet(group []*Workload) cluster.KeySet {
 	if isCached {
 		set.Lifetime = max(set.Lifetime, cmp.Or(s.Origin.TTL.Mean().Seconds(), math.Inf(1)))
 	}
-	if t := s.trafficOf(group...); set.Lifetime == 0 || t.overwrites > t.expires {
+	if set.Lifetime == 0 || s.trafficOf(group...).overwrites > 0 {
 		set.Lifetime = math.Inf(1)
 	}
 	set.Expires = set.Expires || isCached && !s.Origin.TTL.IsZero()
