@@ -252,25 +252,19 @@ func (s *Settings) PeakWindow() (result.Window, bool) {
 	return longest, longest.To-longest.From < s.Duration
 }
 
-// jobWindows returns the first second of the first measured round of each job that runs less than once per second. The
-// rest of the run would dilute such a job, by a factor that depends on the duration.
-func (s *Settings) jobWindows() (all []result.Window) {
+// rareJobWindow returns the first second of the largest job whose interval is longer than the run, or the zero
+// Window if there is none. The share of the run that such a job takes is arbitrary.
+func (s *Settings) rareJobWindow() (window result.Window) {
+	largest, end := 0, s.Warmup+s.Duration
 	for i := range s.Workloads {
 		w := &s.Workloads[i]
-		every := w.Every.Mean()
-		if every <= time.Second || s.Duration <= time.Second {
-			continue
-		}
-		from := *cmp.Or(w.From, &every)
-		if from < s.Warmup {
-			from += (s.Warmup - from + every - 1) / every * every
-		}
-		window := result.Window{From: from, To: min(from+time.Second, s.runTime())}
-		if from < s.runTime() && !slices.Contains(all, window) {
-			all = append(all, window)
+		isRare := w.Every.Mean() >= end && w.From != nil && *w.From >= s.Warmup && *w.From < end
+		if isRare && w.Size > largest && s.Duration > time.Second {
+			largest = w.Size
+			window = result.Window{From: *w.From, To: min(*w.From+time.Second, end)}
 		}
 	}
-	return all
+	return window
 }
 
 // AtPeak returns a copy of s in which each workload with a schedule has its highest rate throughout.

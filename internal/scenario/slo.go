@@ -47,25 +47,19 @@ func (l *loader) slo(extra []string) {
 }
 
 // PeakObjectives repeats the stated limits on latency and utilization for the peak of a ramp or of steps, which
-// the rest of the run would dilute. It also repeats the limits on latency for the start of each job.
+// the rest of the run would dilute. Without those, it repeats the limits on latency for the start of a rare job.
 func (s *Settings) PeakObjectives(limits []threshold.Threshold) (all []threshold.Threshold) {
 	peak, hasSchedule := s.PeakWindow()
+	if !hasSchedule {
+		peak = s.rareJobWindow()
+	}
 	for _, t := range limits {
 		q := t.Quantity
-		if t.IsDefault || !q.Metric.Info().AcceptsWindow() || q.HasWindow() || q.OutsideOutages {
-			continue
-		}
-		t.AtPeak = true
-		isPercentile := q.IsLatency() && q.Metric != metric.MaxLatency
-		if hasSchedule && (isPercentile || q.IsUtilization) {
+		coversRun := q.Metric.Info().AcceptsWindow() && !q.HasWindow() && !q.OutsideOutages
+		isDiluted := q.IsLatency() && q.Metric != metric.MaxLatency || q.IsUtilization && hasSchedule
+		if peak.To > 0 && !t.IsDefault && coversRun && isDiluted {
+			t.AtPeak = true
 			all = append(all, t.During(peak))
-		}
-		w := s.Workload(q.Selector["workload"])
-		isAboutJob := w != nil && w.Kind.Info().Periodic // Nothing dilutes its own operations.
-		for _, window := range s.jobWindows() {
-			if isPercentile && !isAboutJob && window != peak {
-				all = append(all, t.During(window))
-			}
 		}
 	}
 	return all
