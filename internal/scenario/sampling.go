@@ -182,7 +182,7 @@ func (s *Settings) largestShare(w *Workload) float64 {
 			owned[owner]++
 		}
 	}
-	share, used := slices.Max(owned)/slots.Count, float64(min(w.maxSlots(), slots.Count))
+	share, used := float64(slices.Max(owned)/slots.Count), float64(min(w.maxSlots(), slots.Count))
 	variance := share * (1 - share) * (1/used - 1.0/slots.Count)
 	return min(1, max(1/used, share+float64(3*math.Sqrt(variance))))
 }
