@@ -37,7 +37,7 @@ func TestAdvice(t *testing.T) {
 	}
 }
 
-// readDraft reads what [draft.String] has written for a draft without thresholds.
+// readDraft parses a file in the format of [draft.String]. It does not support thresholds.
 func readDraft(t *testing.T, file string) (d draft) {
 	text, err := os.ReadFile(file)
 	if err != nil {

@@ -161,7 +161,8 @@ func (cs *clientStats) offeredLoad(g *group) float64 {
 	return n / MeasuredSeconds(cs.cl)
 }
 
-// loadsOf returns the range of workload numbers in the IDs of the named workload's operations, or that of all.
+// loadsOf returns the range of workload numbers that the named workload uses in its operation IDs.
+// If there is no such workload, it returns the whole range.
 func (cs *clientStats) loadsOf(name string) (first, end int) {
 	if i := slices.IndexFunc(cs.workloads, func(w Workload) bool { return w.Spec.Name == name }); i >= 0 {
 		return i * workloads.MaxLoads, (i + 1) * workloads.MaxLoads

@@ -132,7 +132,8 @@ func evictedNeeded(q *query) float64 {
 	return max(evicted, math.Ceil(sum(q.nodes.each(q.run.DisplacedKeys))))
 }
 
-// DisplacedKeys returns how many of the keys that must be kept node i has to evict within [metric.Horizon].
+// DisplacedKeys returns the number of keys that node i has to evict within [metric.Horizon], although their purpose
+// requires that they are kept.
 func (r *Run) DisplacedKeys(i int) float64 { return r.projections[i].displaced }
 
 // mayEvictNeeded reports whether a primary fills up while it has keys that must be kept, and that are not sure to be
