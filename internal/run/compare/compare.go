@@ -1,7 +1,7 @@
 // Package compare decides whether a metric differs between two outcomes, given its value in each seed.
 //
 // Every command asks [Method.Values]: for a regression, a cause, an improvement or luck. The tolerance of each metric
-// is in package metric.
+// is in package metric. While an answer that matters is unclear, [AddSeeds] gets more values.
 package compare
 
 import (
@@ -17,6 +17,8 @@ type Method struct {
 	Mean      Estimator
 	Tolerance float64 // the change that is too small to act on, such as 0.05 for 5%; see [metric.Scale.Allowance]
 	Paired    bool    // both outcomes have the same seeds, in the same order
+
+	needsInterval bool // see [Method.Provisional]
 }
 
 // A Change is the comparison of one metric.
@@ -76,5 +78,5 @@ func (m Method) pairsDiffer(scale metric.Scale, before, after []float64) bool {
 		differences = append(differences, d)
 	}
 	mean := m.Mean(differences)
-	return mean.Low > 0 || mean.High < 0 || allRise || allFall
+	return mean.Low > 0 || mean.High < 0 || !m.needsInterval && (allRise || allFall)
 }

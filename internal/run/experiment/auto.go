@@ -13,9 +13,8 @@ import (
 	"hotslot/result"
 )
 
-// runSeeds simulates all seeds. If the number of seeds is automatic, it adds seeds in
-// batches until every threshold and comparison is decided. The batch sizes are fixed,
-// so the result depends neither on timing nor on the number of cores.
+// runSeeds simulates all seeds. If the number of seeds is automatic, it adds seeds until every threshold and
+// comparison is decided.
 //
 // Strategies that exceed the simulator's limits are dropped, and their errors are
 // returned in overrun.
@@ -25,22 +24,22 @@ func (e *experiment) runSeeds(ctx context.Context) (overrun, err error) {
 		return e.dropOverruns(), err
 	}
 	e.auto = new(result.AutoSeeds)
-	for from, n := 0, scenario.MinAutoSeeds; ; from, n = n, min(scenario.MaxAutoSeeds, n+max(2, n/4)) {
+	finished := 0
+	err = compare.AddSeeds(scenario.MinAutoSeeds, scenario.MaxAutoSeeds, func(seeds int) (bool, error) {
 		s := *e.scenario
-		s.Seeds = n
+		s.Seeds = seeds
 		e.scenario = &s
-		err = e.runAll(ctx, from)
+		e.auto.LastUndecided, e.auto.Undecided = e.auto.Undecided, nil
+		err := e.runAll(ctx, finished)
 		overrun = errors.Join(overrun, e.dropOverruns())
 		if err != nil || len(e.specs) == 0 {
-			return overrun, err
+			return false, err
 		}
-		if open := e.undecided(); len(open) == 0 || n == scenario.MaxAutoSeeds {
-			e.auto.Undecided = open
-			return overrun, nil
-		} else {
-			e.auto.LastUndecided = open
-		}
-	}
+		finished = seeds
+		e.auto.Undecided = e.undecided()
+		return len(e.auto.Undecided) > 0, nil
+	})
+	return overrun, err
 }
 
 // estimator returns the estimator that is valid for the way the number of seeds is

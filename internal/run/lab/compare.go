@@ -2,8 +2,10 @@ package lab
 
 import (
 	"context"
+	"slices"
 
 	"hotslot/internal/patch"
+	"hotslot/internal/run/compare"
 	"hotslot/result"
 )
 
@@ -28,39 +30,41 @@ type Comparison struct {
 	Difference    result.Difference
 }
 
-// Compare runs control alone and with each of the changes, and returns what compare says about each. While that is
-// [result.IsUnclear], it doubles the seeds, up to eight. It returns nil if control cannot run. Errors are those of
+// Compare runs control alone and with each of the changes, and returns what judge says about each. While that is
+// [result.IsUnclear], it adds seeds, up to eight. It returns nil if control cannot run. Errors are those of
 // [Lab.Outcomes].
 func (l *Lab) Compare(ctx context.Context, control Trial, changes []patch.Patch,
-	compare func(before, after *result.Strategy) result.Difference,
+	judge func(before, after *result.Strategy) result.Difference,
 ) (all []Comparison, err error) {
 	const mostSeeds = 8
-	if len(changes) == 0 {
+	open := make([]int, len(changes)) // indexes of the changes that need more seeds
+	for i := range open {
+		open[i] = i
+	}
+	if len(open) == 0 {
 		return nil, nil
 	}
-	trials := []Trial{control}
-	for _, change := range changes {
-		trials = append(trials, control.With(change))
-	}
-	outcomes, err := l.Outcomes(ctx, trials...)
-	if err != nil || outcomes[0] == nil {
-		return nil, err
-	}
-	for i, after := range outcomes[1:] {
-		c := Comparison{outcomes[0], after, result.IsUnknown}
-		if after != nil {
-			c.Difference = compare(c.Before, after)
+	err = compare.AddSeeds(control.Seeds, mostSeeds, func(seeds int) (bool, error) {
+		control.Seeds = seeds
+		trials := []Trial{control}
+		for _, i := range open {
+			trials = append(trials, control.With(changes[i]))
 		}
-		if more := control; c.Difference == result.IsUnclear && 2*control.Seeds <= mostSeeds {
-			more.Seeds *= 2
-			again, err := l.Compare(ctx, more, changes[i:i+1], compare)
-			if err != nil {
-				return nil, err
-			} else if again != nil {
-				c = again[0]
+		outcomes, err := l.Outcomes(ctx, trials...)
+		if err != nil || outcomes[0] == nil {
+			return false, err
+		}
+		if all == nil {
+			all = make([]Comparison, len(changes))
+		}
+		for j, i := range open {
+			all[i] = Comparison{outcomes[0], outcomes[1+j], result.IsUnknown}
+			if c := &all[i]; c.After != nil {
+				c.Difference = judge(c.Before, c.After)
 			}
 		}
-		all = append(all, c)
-	}
-	return all, nil
+		open = slices.DeleteFunc(open, func(i int) bool { return all[i].Difference != result.IsUnclear })
+		return len(open) > 0, nil
+	})
+	return all, err
 }

@@ -7,6 +7,7 @@ import (
 
 	"hotslot/internal/patch"
 	"hotslot/internal/rule"
+	"hotslot/internal/run/compare"
 	"hotslot/internal/scenario"
 	"hotslot/result"
 	"hotslot/sim/fault"
@@ -56,14 +57,19 @@ func (l *Lab) CompareRecoveries(ctx context.Context, versions [2]Version, tolera
 		firstSeed = v.Scenario.Seed
 	}
 	comparisons = slices.DeleteFunc(comparisons, func(c *comparison) bool { return c.all() == nil })
-	if err := l.runSeeds(ctx, comparisons, firstSeed, minSeeds); err != nil {
-		return nil, err
-	}
-	suspects := slices.DeleteFunc(slices.Clone(comparisons), func(c *comparison) bool {
-		_, regressions := judge(c.worst[0], c.worst[1], tolerance)
-		return regressions == 0
+	suspects, finished := slices.Clone(comparisons), 0
+	err := compare.AddSeeds(minSeeds, seeds, func(n int) (bool, error) {
+		if err := l.runSeeds(ctx, suspects, firstSeed+uint64(finished), n-finished); err != nil {
+			return false, err
+		}
+		finished = n
+		suspects = slices.DeleteFunc(suspects, func(c *comparison) bool {
+			_, regressions := judge(c.worst[0], c.worst[1], tolerance)
+			return regressions == 0
+		})
+		return len(suspects) > 0, nil
 	})
-	if err := l.runSeeds(ctx, suspects, firstSeed+minSeeds, seeds-minSeeds); err != nil {
+	if err != nil {
 		return nil, err
 	}
 	var changes []result.RecoveryChange
