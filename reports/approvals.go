@@ -24,9 +24,7 @@ func linesToCommit(c *result.Changes) (blocks []doc.Block) {
 		}
 	}
 	todo, file := "add", c.After.File
-	missesLimit := slices.ContainsFunc(c.Strategies, func(s result.StrategyChanges) bool {
-		return len(s.MissesWith(result.StatusFailed)) > 0
-	})
+	missesLimit := c.MissesLimit()
 	if missesLimit {
 		todo = "meet or change the limit that is missed, and add"
 	}

@@ -34,7 +34,7 @@ func Changes(c *result.Changes) *doc.Document {
 	blocks := []doc.Block{{Lines: others}, {Table: settingsTable(c.Settings)}}
 	system, effects := doc.Block{Table: metricsTable(c)}, doc.Block{Table: effectsTable(c)}
 	if len(effects.Table.Rows) > 0 {
-		effects.Paragraph.Text = "What the new load, faults or duration change by themselves. Only the SLO judges this:"
+		effects.Paragraph.Text = "What the new conditions change by themselves. Only the SLO judges this:"
 	}
 	if len(system.Table.Rows) > 0 && slices.ContainsFunc(c.Strategies, hasSharedQuestion) {
 		system.Paragraph.Text = "Both versions under the new conditions:"
@@ -50,7 +50,12 @@ func changesSubtitle(c *result.Changes) string {
 		parts = append(parts, fmt.Sprintf("hotslot changed from %s to %s, which may affect the results",
 			c.Before.SimulatorVersion, c.After.SimulatorVersion))
 	}
-	if !slices.ContainsFunc(c.Strategies, func(s result.StrategyChanges) bool { return len(s.Recoveries) > 0 }) {
+	if c.Seeds > 1 {
+		parts = append(parts, text.Plural(c.Seeds, "seed"))
+	}
+	if c.FailuresSkipped {
+		parts = append(parts, "failover tests skipped, because a limit is missed")
+	} else if !slices.ContainsFunc(c.Strategies, func(s result.StrategyChanges) bool { return len(s.Recoveries) > 0 }) {
 		parts = append(parts, "no failover tests added")
 	}
 	return strings.Join(append(parts, text.Tolerance(c)), " · ")
@@ -80,7 +85,7 @@ func changeNotes(c *result.Changes) []doc.Line {
 		changeWarnings(c),
 		notes(c, "LOAD", describeLoadChange),
 		notes(c, "NOTE", describeOwnQuestions),
-		notes(c, "FAILOVER", describeMissingRecovery),
+		notes(c, "FAILOVER", describeMissingRecoveries),
 		notes(c, "FAILOVER", describeOtherRecoveries))
 	var others []string
 	for _, s := range c.Strategies {
@@ -116,9 +121,12 @@ func notes(c *result.Changes, label string, describe func(*result.StrategyChange
 	return lines
 }
 
+// findingTexts returns the messages of the findings that the seeds confirm.
 func findingTexts(findings []result.Diagnostic) (texts []string) {
 	for _, f := range findings {
-		texts = append(texts, f.Message)
+		if !f.IsSuspected {
+			texts = append(texts, f.Message)
+		}
 	}
 	return texts
 }
@@ -139,8 +147,8 @@ func describeOwnQuestions(s *result.StrategyChanges) []string {
 	if s.Question != result.OwnQuestions {
 		return nil
 	}
-	return []string{"the earlier version cannot be run with the new load, faults or duration, so their effects " +
-		"count as part of the change"}
+	return []string{"the earlier version cannot be run under the new conditions, so their effects count as " +
+		"part of the change"}
 }
 
 // settingsTable lists the first changed settings, and counts the rest.

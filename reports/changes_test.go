@@ -58,6 +58,10 @@ func TestChangesWithoutRegression(t *testing.T) {
 	wantTitle(t, c, "Passed: no regression")
 	wantText(t, Changes(c), "no failover tests added", "!METRIC", "!offered load")
 
+	skipped := *c
+	skipped.FailuresSkipped, skipped.Seeds = true, 4
+	wantText(t, Changes(&skipped), "4 seeds · failover tests skipped", "!no failover tests added")
+
 	c.Strategies[0].Offered = [2]float64{3000, 2000}
 	c.Strategies = append(c.Strategies, result.StrategyChanges{Name: "split"})
 	wantText(t, Changes(c), "are not compared: split", "the offered load changed")
@@ -157,6 +161,8 @@ func TestSuspectedRegression(t *testing.T) {
 	m.Verdict, m.Suspected, m.WithinTolerance = result.IsUnclear, true, true
 	c := comparison(result.StrategyChanges{Metrics: []result.MetricChange{m}})
 	wantTitle(t, c, "Passed, but P99 latency went from")
+	c = comparison(result.StrategyChanges{NewFindings: []result.Diagnostic{{Message: "k is big", IsSuspected: true}}})
+	wantTitle(t, c, "Passed, but k is big, which may be chance")
 }
 
 func TestWarningSentences(t *testing.T) {
@@ -240,10 +246,11 @@ func TestRecoverySentences(t *testing.T) {
 	c := comparison(result.StrategyChanges{Recoveries: []result.RecoveryChange{
 		{Loss: primary, Before: stuck, After: stuck}, {Loss: zone, Before: unserved, After: unserved}}})
 	wantTitle(t, c, "Passed: no regression")
-	wantText(t, Changes(c), "in the recovery from the loss of a primary", "!or a zone",
-		"after the loss of a primary, neither version recovers within 16 s: every slot is served")
-	c.Strategies[0].Recoveries = c.Strategies[0].Recoveries[1:]
-	wantText(t, Changes(c), "after the loss of a zone, neither version recovers within 16 s: slots stay unserved")
+	wantText(t, Changes(c), "!in the recovery from", "!no recovery within",
+		"after the loss of a primary, neither version recovers within 16 s: every slot is served",
+		"after the loss of a zone, neither version recovers within 16 s: slots stay unserved")
+	c.Strategies[0].Recoveries[0] = result.RecoveryChange{Loss: primary, Before: recovered, After: recovered}
+	wantText(t, Changes(c), "in the recovery from the loss of a primary", "!or a zone")
 	c.Strategies[0].Misses = []result.Miss{{Verdict: result.Fail, Threshold: new(missedLimit(metric.P99, "p99 < 1ms"))}}
 	wantTitle(t, c, "Still failing: p99 < 1ms")
 }

@@ -10,13 +10,13 @@ import (
 )
 
 // describeCoverage says under which conditions all strategies were compared, after a space. It returns ""
-// if no failover was tested.
+// if no failover was tested, or if neither version recovers from any.
 func describeCoverage(c *result.Changes) string {
 	var tested []string
 	for _, loss := range []result.Loss{result.PrimaryLoss, result.ZoneLoss} {
 		lacksTest := func(s result.StrategyChanges) bool {
 			return s.IsCompared && !slices.ContainsFunc(s.Recoveries, func(r result.RecoveryChange) bool {
-				return r.Loss == loss && (!r.NeitherRecovers() || r.ComparesOutages())
+				return r.Loss == loss && !r.NeitherRecovers()
 			})
 		}
 		if !slices.ContainsFunc(c.Strategies, lacksTest) {
@@ -74,8 +74,8 @@ func explainRecovery(r result.RecoveryChange, changed []result.SettingChange) st
 
 func isRecoveryFailure(r result.RecoveryChange) bool { return r.Fails }
 
-// describeMissingRecovery describes the first failure that has no recovery times to compare, if any.
-func describeMissingRecovery(s *result.StrategyChanges) []string {
+// describeMissingRecoveries describes the failures that have no recovery times to compare.
+func describeMissingRecoveries(s *result.StrategyChanges) (descriptions []string) {
 	for _, r := range s.Recoveries {
 		if !r.NeitherRecovers() {
 			continue
@@ -84,17 +84,17 @@ func describeMissingRecovery(s *result.StrategyChanges) []string {
 		if r.After.Unserved {
 			cause = "slots stay unserved (see cluster.replicas, zones and node_timeout)"
 		}
-		return []string{fmt.Sprintf("after the loss of a %s, neither version recovers within %s: %s", r.Loss,
-			text.Seconds(min(r.Before.Seconds, r.After.Seconds)), cause)}
+		descriptions = append(descriptions, fmt.Sprintf("after the loss of a %s, neither version recovers within %s: %s",
+			r.Loss, text.Seconds(min(r.Before.Seconds, r.After.Seconds)), cause))
 	}
-	return nil
+	return descriptions
 }
 
 // describeOtherRecoveries describes the recoveries that did not regress, in one statement.
 func describeOtherRecoveries(s *result.StrategyChanges) []string {
 	var descriptions []string
 	for _, r := range s.Recoveries {
-		if r.IsNoWorse() {
+		if r.IsNoWorse() && (!r.NeitherRecovers() || r.ComparesOutages()) {
 			descriptions = append(descriptions, describeRecoveryChange(r))
 		}
 	}

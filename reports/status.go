@@ -186,10 +186,14 @@ func inheritedVerdict(c *result.Changes) result.Verdict {
 
 // describeSuspicion describes the most serious regression that the seeds do not confirm, if any.
 func describeSuspicion(s *result.StrategyChanges) []string {
+	const mayBeChance = ", which may be chance (add seeds)"
 	for _, m := range s.Metrics {
 		if m.Suspected && !m.Excused {
-			return []string{describeChange(&m) + ", which may be chance (add seeds)"}
+			return []string{describeChange(&m) + mayBeChance}
 		}
+	}
+	if i := slices.IndexFunc(s.NewFindings, s.MayBeHarmful); i >= 0 {
+		return []string{s.NewFindings[i].Message + mayBeChance}
 	}
 	return nil
 }

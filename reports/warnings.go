@@ -96,6 +96,8 @@ func describeWarning(s *result.StrategyChanges, w result.ChangeWarning) string {
 		return w.Subject + " is missed by more than before, which expect allows"
 	case result.StrategyRemoved:
 		return "the strategy " + w.Subject + " is no longer tested"
+	case result.ConstantsChanged:
+		return "other constants of the model can make the test easier: " + w.Replacement
 	case result.FewerSeeds:
 		return "the seeds drop " + fromTo + ", so a miss or a regression is more likely to go unnoticed"
 	case result.DurationChanged:

@@ -22,6 +22,10 @@ type Changes struct {
 	Settings   []SettingChange   `json:"settings"`         // empty if either result does not record its settings
 	Partial    bool              `json:"partial,omitzero"` // either result is from an interrupted run
 
+	Seeds int `json:"seeds"` // of the second version, including those that were added to rule out chance
+	// FailuresSkipped reports that the recovery from failures was not tested, because a limit is missed anyway.
+	FailuresSkipped bool `json:"failures_skipped,omitzero"`
+
 	Warnings     []ChangeWarning `json:"warnings,omitempty"`     // those that do not belong to one strategy
 	WarningsFail bool            `json:"warnings_fail,omitzero"` // warnings count as failures
 
@@ -29,6 +33,13 @@ type Changes struct {
 	// The names of the accept lines that match no change are in OldApprovals if the first scenario has them too.
 	UnusedApprovals []string `json:"unused_approvals,omitempty"`
 	OldApprovals    []string `json:"old_approvals,omitempty"`
+}
+
+// MissesLimit reports whether the change makes some strategy miss a threshold, or miss it by more.
+func (c *Changes) MissesLimit() bool {
+	return slices.ContainsFunc(c.Strategies, func(s StrategyChanges) bool {
+		return len(s.MissesWith(StatusFailed)) > 0
+	})
 }
 
 // A SettingChange is a setting whose value differs between two scenarios. The values are in
@@ -75,7 +86,8 @@ type StrategyChanges struct {
 	After  *Strategy `json:"-"`
 }
 
-// Asked says which question the two systems of a comparison have faced: the load, the faults and the duration.
+// Asked says which question the two systems of a comparison have faced: the load, the faults and the duration, and
+// with them the constants of the model.
 type Asked string
 
 // Values of Asked.
@@ -121,11 +133,24 @@ func (s *StrategyChanges) Fails() bool {
 		slices.ContainsFunc(s.Metrics, func(m MetricChange) bool { return m.Fails() })
 }
 
-// IsHarmful reports whether a new finding is a regression regardless of the metrics. It is not if it
-// replaces a worse finding about the same part of the system, as when evictions replace
-// rejected writes.
-func (s *StrategyChanges) IsHarmful(f Diagnostic) bool {
-	return !slices.ContainsFunc(s.ResolvedFindings, func(gone Diagnostic) bool {
+// HasSuspicion reports whether a metric or a finding looks like a regression that the seeds do not confirm.
+func (s *StrategyChanges) HasSuspicion() bool {
+	return slices.ContainsFunc(s.Metrics, func(m MetricChange) bool { return m.Suspected && !m.Excused }) ||
+		slices.ContainsFunc(s.NewFindings, s.MayBeHarmful)
+}
+
+// IsHarmful reports whether a new finding is a regression regardless of the metrics.
+func (s *StrategyChanges) IsHarmful(f Diagnostic) bool { return !f.IsSuspected && !s.replacesWorse(f) }
+
+// MayBeHarmful reports whether a new finding would be harmful if the seeds confirmed it.
+func (s *StrategyChanges) MayBeHarmful(f Diagnostic) bool {
+	return f.IsSuspected && !s.replacesWorse(f)
+}
+
+// replacesWorse reports whether a new finding replaces a worse one about the same part of the system, as when
+// evictions replace rejected writes.
+func (s *StrategyChanges) replacesWorse(f Diagnostic) bool {
+	return slices.ContainsFunc(s.ResolvedFindings, func(gone Diagnostic) bool {
 		return gone.Area == f.Area && gone.Severity > Warning &&
 			(gone.Severity > f.Severity || gone.Severity == f.Severity && gone.Weight > f.Weight)
 	})

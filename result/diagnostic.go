@@ -24,8 +24,8 @@ type Diagnostic struct {
 	// counts as 0.
 	Weight float64 `json:"weight"`
 
-	// IsTolerated reports whether it only makes a few operations slow, which the stated limits on latency allow.
-	IsTolerated bool `json:"tolerated,omitzero"`
+	// IsSuspected marks one of [StrategyChanges.NewFindings] that may be new only by chance.
+	IsSuspected bool `json:"suspected,omitzero"`
 
 	CausedBy Rule   `json:"caused_by,omitzero"` // the rule of which this is a symptom, if any
 	Seeds    int    `json:"seeds"`              // number of runs in which the rule found it

@@ -200,11 +200,13 @@ type Strategy struct {
 	Slots      Slots      `json:"slots"`
 	Cost       Cost       `json:"cost"`
 	// by severity, with causes before their symptoms, and then by weight
-	Diagnostics []Diagnostic  `json:"diagnostics" seeds:"first"`
-	Series      Series        `json:"series" seeds:"first"`
-	Fingerprint string        `json:"fingerprint"` // hash of all runs, as 16 hexadecimal digits
-	Seeds       int           `json:"seeds_finished" seeds:"sum"`
-	Runs        []SeedMetrics `json:"runs" seeds:"first"` // main metrics of each seed
+	Diagnostics []Diagnostic `json:"diagnostics" seeds:"first"`
+	// RareDiagnostics are those that too few seeds have for them to be reported.
+	RareDiagnostics []Diagnostic  `json:"-" seeds:"first"`
+	Series          Series        `json:"series" seeds:"first"`
+	Fingerprint     string        `json:"fingerprint"` // hash of all runs, as 16 hexadecimal digits
+	Seeds           int           `json:"seeds_finished" seeds:"sum"`
+	Runs            []SeedMetrics `json:"runs" seeds:"first"` // main metrics of each seed
 	// ops/s sent by open-loop workloads; 0 if there are none
 	Offered float64 `json:"offered_load"`
 	// some seed did not keep up with the load, so the strategy misses "overloaded == 0"

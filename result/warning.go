@@ -37,12 +37,11 @@ func (c *Changes) Status() Status {
 
 // status returns the outcome for one strategy, apart from its warnings.
 func (s *StrategyChanges) status() Status {
-	isSuspected := func(m MetricChange) bool { return m.Suspected && !m.Excused }
 	status := StatusPassed
 	switch {
 	case s.Fails():
 		status = StatusFailed
-	case slices.ContainsFunc(s.Metrics, isSuspected), slices.ContainsFunc(s.Recoveries, RecoveryChange.IsUnclear):
+	case s.HasSuspicion(), slices.ContainsFunc(s.Recoveries, RecoveryChange.IsUnclear):
 		status = StatusWarned
 	}
 	for _, m := range s.Misses {
@@ -107,6 +106,8 @@ const (
 	FewerSeeds        ChangeWarningKind = "seeds"     // seeds
 	DurationChanged   ChangeWarningKind = "duration"  // measured seconds
 	WarmupChanged     ChangeWarningKind = "warmup"    // seconds
+	// ConstantsChanged has no Subject. Its Replacement gives the new values of the model's constants.
+	ConstantsChanged ChangeWarningKind = "constants"
 )
 
 // A Safeguard is a setting that protects against failures, so that a run without any does not show its worth.

@@ -17,6 +17,7 @@ import (
 	"hotslot/internal/run/lab"
 	"hotslot/internal/scenario"
 	"hotslot/internal/search/gate"
+	"hotslot/internal/system/outdir"
 	"hotslot/reports"
 	"hotslot/result"
 )
@@ -43,13 +44,15 @@ func (m *Main) compareCommand() *cobra.Command {
 		Long: `Compare two results. Each argument is either a scenario or a saved result (a
 directory from "run --out" or a file from "run --format json"). Flags such as --set
 and --load apply to each scenario. The systems are compared on the same seeds: those
-of the saved result, or else of AFTER. Baselines are paired, other strategies by name.
+of the saved result, or else of AFTER. Two scenarios get more seeds if chance could
+decide the result. Baselines are paired, other strategies by name.
 
 A change to the system is compared by latency, errors, data loss, the use of every
 resource, the monthly cost, and the recovery from the loss of a primary, its host
 and each zone. For an application that "simulate record" has recorded, compare names
 the command that adds a hot key, round trips, growth or load. A change to the load,
-the faults or the duration is given to both scenarios, and only the SLO judges it.
+the faults, the duration or a constant of the model is given to both scenarios, and
+only the SLO judges it.
 
 The first line says whether the change passed, and why. Less redundancy, an easier
 test and a loosened threshold are warnings. A failure comes with the line that
@@ -164,7 +167,13 @@ func (m *Main) compare(ctx context.Context, files []string, f *compareFlags) err
 	if err := changesAnswer.check(to); err != nil {
 		return m.fail(err)
 	}
-	cache, err := m.openCache(f.cache)
+	scratch, removeScratch, err := outdir.TempDir()
+	if err != nil {
+		return m.fail(err)
+	}
+	defer removeScratch()
+	// With a cache, adding seeds does not repeat the earlier ones.
+	cache, err := m.openCache(cmp.Or(f.cache, m.Env(cacheEnv), scratch))
 	if err != nil {
 		return m.fail(err)
 	}

@@ -137,7 +137,7 @@ strategy.b = {}
 		{"primaries = 3", "primaries = 2", `accept.quorum = "too few primaries to fail over"`},
 		{"zones = 3", "zones = 2", `accept."cluster.zones" = "2 zones"`},
 		{"zones = 3", "zones = 3, machines = 6", `accept."cluster.machines" = "6 shared machines"`},
-		{" }\n" + needsGossip, ", gossip = false }", `accept."cluster.gossip" = "failures are not tested"`},
+		{"zones = 3", "zones = 3, gossip = false", `accept."cluster.gossip" = "failures are not tested"`},
 		{"zones = 3", "zones = 3, replica_no_failover = true", `"no automatic failover"`},
 		{"appendonly = true", "appendonly = false", `accept.persistence = "off"`},
 		{"to_write = 1", "to_write = 0", `accept."node.min_replicas_to_write" = "0 replicas"`},
@@ -152,6 +152,10 @@ strategy.b = {}
 			"\nstrategy.a", `accept."new consumers.utilization{workload:q}" = `},
 	} {
 		const flags = "--fail-on-warnings"
+		base := base
+		if strings.Contains(test.new, "gossip") {
+			base = strings.Replace(base, needsGossip, "", 1)
+		}
 		changed := strings.Replace(base, test.old, test.new, 1)
 		lines := acceptLines(compareTexts(t, result.StatusFailed, base, changed, flags))
 		contains(t, test.new, lines, test.line)
@@ -304,5 +308,42 @@ func TestLongerOutageFails(t *testing.T) {
 	}
 	if got := newlyFailing(c.Strategies[0]); len(got) != 1 || got[0].Quantity.Metric != metric.Cost {
 		t.Errorf("%+v have begun to fail, want the limit on cost", got)
+	}
+}
+
+func TestNewWorkloadNeedsOneLine(t *testing.T) {
+	const job = `workload.job = { kind = "burst", keys = "e:%d", count = 2000, value_size = "4KB", command = "set", ` +
+		`size = 2000, every = "5m", workers = 16, pipeline = 100 }`
+	base := edited(lookups, "0.05", "1")
+	lines := acceptLines(compareTexts(t, result.StatusFailed, base, base+job, ""))
+	if !strings.HasPrefix(lines, `accept."set workload.job" = `) || strings.Count(lines, "\n") != 1 {
+		t.Fatalf("got the lines\n%s", lines)
+	}
+	contains(t, "the line", lines, "; P99 latency rises to ")
+	compareTexts(t, result.StatusPassed, base, lines+base+job, "")
+	compareTexts(t, result.StatusFailed, base, lines+base+edited(job, "4KB", "8KB"), "")
+}
+
+// A change that misses a limit gets its answer at once. The line that it is offered also covers what the skipped
+// tests find later.
+func TestMissSkipsFailureTests(t *testing.T) {
+	tier.Slow(t)
+	dir := t.TempDir()
+	base := edited(crashing, "errors.rate < 30%", "cost < 1000", "event.crash", "#") + "prices.machine = '$100/month'\n"
+	before := write(t, dir, "base.toml", base) + " "
+	changed := edited(base, `primaries = 3, replicas = 1`, `primaries = 12, replicas = 0`)
+	c := wantChanges(t, result.StatusFailed, before+write(t, dir, "changed.toml", changed))
+	if !c.FailuresSkipped || len(c.Strategies[0].Recoveries) > 0 || c.Seeds != 1 {
+		t.Errorf("got %d seeds and the recoveries %+v", c.Seeds, c.Strategies[0].Recoveries)
+	}
+	lines := acceptLines(c)
+	contains(t, "the line", lines, `accept."set cluster" = "primaries = 12, replicas = 0; `)
+
+	allowed := edited(changed, "cost < 1000", "cost < 2000")
+	c = wantChanges(t, result.StatusFailed, before+write(t, dir, "allowed.toml", allowed))
+	contains(t, "the line", acceptLines(c), "replicas = 0; no recovery from the loss of a primary, and ")
+	c = wantChanges(t, result.StatusWarned, before+write(t, dir, "accepted.toml", lines+allowed))
+	if r := recoveryFrom(t, c, result.PrimaryLoss); !r.Accepted {
+		t.Errorf("got %+v, want an accepted outage", r)
 	}
 }

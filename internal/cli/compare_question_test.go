@@ -108,7 +108,7 @@ func TestSystemAndQuestion(t *testing.T) {
 			warned, result.QuestionEasier},
 		{"longer stall", lookups + stall, lookups + edited(stall, "20ms", "25ms"), passed, ""},
 		{"new slow command", lookups, lookups + scan, failed, ""},
-		{"stall becomes a command", lookups + edited(stall, "20ms", "1ms"),
+		{"stall becomes a command", lookups + edited(stall, "20ms", "5ms"),
 			lookups + edited(stall, `"stall"`, `"slow-command"`), failed, result.QuestionEasier},
 		{"default limit is loosened", lookups, edited(lookups, "slo = [", "slo = ['errors.rate < 90%', "), warned,
 			result.ThresholdLoosened},

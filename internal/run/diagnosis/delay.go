@@ -42,7 +42,6 @@ type delay struct {
 	parts result.Breakdown
 	blind float64
 
-	isTolerated    bool // the operations are beyond a limit on latency, but too few to miss it
 	plainRedirects bool // the time on redirects is only that of their round trips
 
 	located   float64 // the largest part of the blind share that a resource has accounted for
@@ -83,7 +82,6 @@ func (p *pass) measureDelay(slos []result.Condition) delay {
 		d.severity = result.Warning
 	} else if workload, ok := p.findRareTail(limits, tail); ok {
 		d.severity, d.workload, quantile = result.Minor, workload, 1-p.rareShare()
-		d.isTolerated = len(limits) > 0
 	}
 	started := p.started()
 	if p.Window != nil {

@@ -133,8 +133,8 @@ func compareDiagnostics(a, b result.Diagnostic) int {
 }
 
 // Conclude makes the diagnostics of s that explain a missed threshold of its SLO at least [result.Degraded].
-// A mean beyond the limit counts even if the seeds differ too much for the threshold to fail. Conclude drops a
-// diagnostic that occurred in at most half of the runs, unless it explains a miss or failed operations.
+// A mean beyond the limit counts even if the seeds differ too much for the threshold to fail. A diagnostic that
+// occurred in at most half of the runs moves to RareDiagnostics, unless it explains a miss or failed operations.
 //
 // If every missed threshold has a window, the diagnostics that explain them come first, however severe the others are.
 func Conclude(s *result.Strategy) {
@@ -159,7 +159,13 @@ func Conclude(s *result.Strategy) {
 			return compareBools(len(a.SLOs) == 0, len(b.SLOs) == 0)
 		})
 	}
-	s.Diagnostics = slices.DeleteFunc(s.Diagnostics, func(d result.Diagnostic) bool {
+	isRare := func(d result.Diagnostic) bool {
 		return 2*d.Seeds <= s.Seeds && len(d.SLOs) == 0 && d.Severity < result.Failing
-	})
+	}
+	for _, d := range s.Diagnostics {
+		if isRare(d) {
+			s.RareDiagnostics = append(s.RareDiagnostics, d)
+		}
+	}
+	s.Diagnostics = slices.DeleteFunc(s.Diagnostics, isRare)
 }

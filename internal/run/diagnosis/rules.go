@@ -207,7 +207,6 @@ func examine(
 // diagnostics returns the findings of p in order.
 func (p *pass) diagnostics() (all []result.Diagnostic) {
 	for _, f := range p.found {
-		f.IsTolerated = p.delay.isTolerated && f.delay > 0 && f.Severity == result.Minor && len(f.SLOs) == 0
 		all = append(all, f.add(f.threads > 1, "%s", others(f.threads-1)).Diagnostic)
 	}
 	sortDiagnostics(all)

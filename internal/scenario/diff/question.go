@@ -40,8 +40,8 @@ func (q Question) Covers(path patch.Path) bool {
 	return slices.ContainsFunc(q.paths, func(p patch.Path) bool { return p.Contains(path) })
 }
 
-// Ask returns the question of after, for the system of before. Both must use the same names for their workloads and
-// events.
+// Ask returns the question of after, with its constants of the model, for the system of before. Both must use the same
+// names for their workloads and events.
 //
 // The popularity of keys stays with the system, because an application can make a key hot. So does what a recording
 // shows per request.
@@ -56,6 +56,7 @@ func Ask(before, after Version) Question {
 	c.copyWorkloads(sides{new(was.ScaleLoad(is.LoadFactor() / was.LoadFactor())), is})
 	c.copyApplications(sides{was, is})
 	c.copyEvents(sides{was, is})
+	c.copyAssumptions()
 	return c.Question
 }
 
@@ -155,6 +156,22 @@ func (c *copier) copyEvents(v sides) {
 	hadEvents := slices.ContainsFunc(v.before.Events, happens)
 	if len(c.paths) > earlierPaths && hadEvents { // Even a new event can end a fault sooner.
 		c.IsReshaped = true
+	}
+}
+
+// copyAssumptions takes the constants of the model.
+func (c *copier) copyAssumptions() {
+	var paths []patch.Path
+	for _, change := range slices.Concat(c.was, c.is) {
+		// A workload may have no counterpart, or that may lack the part that the constant describes.
+		table := change.Path.Table()
+		isShared := !patch.Path("workload").Contains(table) || c.was.Touches(table) && c.is.Touches(table)
+		if isShared && scenario.ClassOf(change.Path) == scenario.ClassAssumption {
+			paths = append(paths, change.Path)
+		}
+	}
+	for _, path := range slices.Compact(slices.Sorted(slices.Values(paths))) {
+		c.copy("", path)
 	}
 }
 

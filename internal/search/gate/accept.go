@@ -21,28 +21,33 @@ type change struct {
 	size      size
 	strategy  string
 	isWarning bool
-	isListed  bool                   // see [result.Approval.IsListed]
-	causes    []result.SettingChange // the settings that explain it; nil if something else may
-	remark    string                 // for the reviewer; may be empty
-	accept    func()                 // marks the change as accepted
+	// isSuspected marks a regression that the seeds do not confirm. It needs no line, but its causes can accept it.
+	isSuspected bool
+	isListed    bool     // see [result.Approval.IsListed]
+	causes      []change // the changes to the settings that explain it; nil if something else may
+	effect      string   // describes it in the line of a cause; if empty, its name and its size do
+	remark      string   // for the reviewer; may be empty
+	accept      func()   // marks the change as accepted
 }
 
 // decide applies the approvals in the later scenario to the failures and warnings in c, and sets the verdict.
 // Thresholds that are missed cannot be approved.
 //
-// A change is accepted by its own line, or by a line for each of the settings that cause it. The lines that are
-// offered are whichever are fewer.
+// A change is accepted by its own line, or by a line for each of its causes. The lines that are offered are whichever
+// are fewer. If the next check may find further effects, they are those of the causes, which cover these too.
 func decide(c *result.Changes) {
-	var effects []result.Approval // missing approvals that the lines for settings could replace
-	var causes []change
-	for _, group := range byName(acceptByCauses(c, openChanges(c))) {
+	open := acceptByCauses(c, openChanges(c))
+	isSuspected := func(ch change) bool { return ch.isSuspected }
+	mayHaveMore := c.FailuresSkipped || slices.ContainsFunc(open, isSuspected)
+	var effects, causes []change // changes without a line, and those whose lines could accept them
+	for _, group := range byName(slices.DeleteFunc(open, isSuspected)) {
 		a := approval(c, group[0])
 		a.IsWarning = !slices.ContainsFunc(group, func(ch change) bool { return !ch.isWarning })
 		isExplained := !slices.ContainsFunc(group, func(ch change) bool { return ch.causes == nil })
 		if a.State == result.ApprovalMissing && isExplained && (!a.IsWarning || c.WarningsFail) {
-			effects = append(effects, a)
+			effects = append(effects, group[0])
 			for _, ch := range group {
-				causes = append(causes, causeChanges(ch)...)
+				causes = append(causes, ch.causes...)
 			}
 		}
 		c.Approvals = append(c.Approvals, a)
@@ -52,7 +57,11 @@ func decide(c *result.Changes) {
 			}
 		}
 	}
-	offerCauses(c, effects, causes)
+	if offers := offerCauses(c, effects, causes); offers != nil && (len(offers) < len(effects) || mayHaveMore) {
+		c.Approvals = append(offers, slices.DeleteFunc(c.Approvals, func(a result.Approval) bool {
+			return slices.ContainsFunc(effects, func(ch change) bool { return ch.name == a.Name })
+		})...)
+	}
 	for _, name := range slices.Sorted(maps.Keys(c.After.Accept)) {
 		switch {
 		case slices.ContainsFunc(c.Approvals, func(a result.Approval) bool { return a.Name == name }):
@@ -72,21 +81,11 @@ func decide(c *result.Changes) {
 	}
 }
 
-// causeChanges returns a change for each setting that explains ch. Its size is the setting's new value.
-func causeChanges(ch change) (all []change) {
-	for _, s := range ch.causes {
-		value := text.Clean(cmp.Or(strings.Trim(s.After, `"`), "not set"))
-		all = append(all, change{name: text.Clean("set " + s.Path), size: size{words: value}})
-	}
-	return all
-}
-
-// acceptByCauses accepts a change if every setting that causes it has an accept line. It returns the changes that
-// remain open.
+// acceptByCauses accepts a change if each of its causes has an accept line. It returns the changes that remain open.
 func acceptByCauses(c *result.Changes, changes []change) (open []change) {
 	for _, ch := range changes {
 		var given []result.Approval
-		for _, cause := range causeChanges(ch) {
+		for _, cause := range ch.causes {
 			if a := approval(c, cause); a.State == result.ApprovalGiven {
 				given = append(given, a)
 			}
@@ -105,24 +104,31 @@ func acceptByCauses(c *result.Changes, changes []change) (open []change) {
 	return open
 }
 
-// offerCauses replaces the approvals of some effects with those of their causes, if those are fewer and no setting
-// needs two values. Each line names the first effect, which is what a reviewer is asked to accept.
-func offerCauses(c *result.Changes, effects []result.Approval, causes []change) {
-	var offers []result.Approval
+// offerCauses returns the lines for the causes of some effects, or nil if one of them would need two values. Each
+// line describes the first effect, which is what a reviewer is asked to accept.
+func offerCauses(c *result.Changes, effects, causes []change) (offers []result.Approval) {
+	if causes == nil {
+		return nil
+	}
+	first := effects[0]
+	summary := cmp.Or(first.effect, fmt.Sprintf("%s (%s)", first.name, first.size))
+	if len(effects) > 1 {
+		summary += ", and " + text.Plural(len(effects)-1, "other effect")
+	}
+	if len(first.causes) > 1 { // The runs do not show which of them is to blame.
+		summary = "all changes together: " + summary
+	}
 	for _, cause := range causes {
-		cause.remark = fmt.Sprintf("%s %s, and %d more", effects[0].Name, effects[0].Size, len(effects)-1)
+		cause.remark = summary
 		a := approval(c, cause)
 		i := slices.IndexFunc(offers, func(other result.Approval) bool { return other.Name == a.Name })
 		if i < 0 {
 			offers = append(offers, a)
 		} else if offers[i] != a {
-			return
+			return nil
 		}
 	}
-	if len(offers) < len(effects) {
-		isReplaced := func(a result.Approval) bool { return slices.Contains(effects, a) }
-		c.Approvals = append(offers, slices.DeleteFunc(c.Approvals, isReplaced)...)
-	}
+	return offers
 }
 
 // isStale reports whether both scenarios have the same line, so that it is not in the diff that a reviewer reads.
@@ -204,18 +210,8 @@ func openChanges(c *result.Changes) (all []change) {
 	return append(all, warningChanges(&result.StrategyChanges{Warnings: c.Warnings}, nil)...)
 }
 
-// causesOf returns the settings that explain what the runs of s show, or nil if a recording may explain some of it.
-func causesOf(s *result.StrategyChanges) []result.SettingChange {
-	addsWork := func(p *pair) bool { return p.blame(nil) != nil }
-	if !s.IsCompared || s.OnlyTraffic || !maps.Equal(s.Before.Question.Replays, s.After.Question.Replays) ||
-		slices.ContainsFunc(pairsOf(s.Before.Traffic, s.After.Traffic), addsWork) {
-		return nil
-	}
-	return s.Causes
-}
-
 // trafficChanges returns the changes in the traffic of s. The causes explain only those of declared workloads.
-func trafficChanges(s *result.StrategyChanges, causes []result.SettingChange) (all []change) {
+func trafficChanges(s *result.StrategyChanges, causes []change) (all []change) {
 	for i := range s.Traffic {
 		t := &s.Traffic[i]
 		if t.Level != result.ChangeFails && t.Level != result.ChangeWarns {
@@ -261,9 +257,17 @@ func nameOf(t *result.TrafficChange) string {
 
 func metricChanges(s *result.StrategyChanges) (all []change) {
 	for i := range s.Metrics {
-		if m := &s.Metrics[i]; m.Fails() {
-			all = append(all, change{name: m.Quantity, size: metricSize(m), accept: func() { m.Excused = true }})
+		m := &s.Metrics[i]
+		if m.Excused || m.WithinTolerance && !m.Suspected {
+			continue
 		}
+		ch := change{name: m.Quantity, size: metricSize(m), isSuspected: m.Suspected}
+		ch.accept = func() { m.Excused = true }
+		ch.effect = m.Label + " rises to " + ch.size.String()
+		if ch.size.falls {
+			ch.effect = m.Label + " falls to " + ch.size.String()
+		}
+		all = append(all, ch)
 	}
 	return all
 }
@@ -274,10 +278,10 @@ func metricSize(m *result.MetricChange) size {
 
 func findingChanges(s *result.StrategyChanges) (all []change) {
 	for _, d := range s.NewFindings {
-		if !s.IsHarmful(d) {
+		if !s.IsHarmful(d) && !s.MayBeHarmful(d) {
 			continue
 		}
-		ch := change{name: findingName(&d), size: findingSize(&d)}
+		ch := change{name: findingName(&d), size: findingSize(&d), isSuspected: d.IsSuspected}
 		ch.accept = func() {
 			s.NewFindings = slices.DeleteFunc(s.NewFindings, func(other result.Diagnostic) bool {
 				return other.Rule == d.Rule && slices.Equal(other.Subjects, d.Subjects)
@@ -327,10 +331,14 @@ func recoveryChanges(s *result.StrategyChanges) (all []change) {
 			continue
 		}
 		outcome := size{value: r.After.Seconds, unit: seconds, slack: slack}
+		name := "recovery from " + string(r.Loss) + " loss"
+		effect := "no recovery from the loss of a " + string(r.Loss)
 		switch {
 		case r.After.Recovered:
+			effect = fmt.Sprintf("recovery from the loss of a %s takes %s", r.Loss, outcome)
 		case r.ComparesOutages():
 			outcome.value, outcome.unit = r.After.OutageSeconds, seconds.followedBy("of unserved slots")
+			effect = fmt.Sprintf("%s after the loss of a %s", outcome, r.Loss)
 		case r.After.OnlyZone:
 			outcome.words = "never, no node is left"
 		case r.After.Unserved:
@@ -338,7 +346,7 @@ func recoveryChanges(s *result.StrategyChanges) (all []change) {
 		default:
 			outcome.words = "late or never, requests still fail or wait"
 		}
-		all = append(all, change{name: "recovery from " + string(r.Loss) + " loss", size: outcome, isWarning: !r.Fails,
+		all = append(all, change{name: name, size: outcome, effect: effect, isWarning: !r.Fails,
 			isListed: true, accept: func() { r.Fails, r.Accepted = false, true }})
 	}
 	return all
@@ -349,7 +357,7 @@ var durabilities = []string{"off", "snapshots only", "appendfsync no", "appendfs
 
 // warningChanges returns the warnings of s. The causes explain only those about the system. An interrupted run cannot
 // be accepted: it has to be repeated.
-func warningChanges(s *result.StrategyChanges, causes []result.SettingChange) (all []change) {
+func warningChanges(s *result.StrategyChanges, causes []change) (all []change) {
 	for i := range s.Warnings {
 		w := &s.Warnings[i]
 		if w.Kind == result.RunInterrupted {
@@ -365,7 +373,7 @@ func warningChanges(s *result.StrategyChanges, causes []result.SettingChange) (a
 		case result.PersistenceWeaker:
 			ch.causes = causes
 			ch.size = size{words: durabilities[min(max(0, int(w.After)), len(durabilities)-1)]}
-		case result.ThresholdLoosened, result.MissAllowed:
+		case result.ThresholdLoosened, result.MissAllowed, result.ConstantsChanged:
 			ch.size = size{words: text.Clean(cmp.Or(w.Replacement, "removed"))}
 		case result.MetricAdded, result.QuestionEasier:
 			ch.size = metricSize(s.MetricOf(w))

@@ -33,7 +33,8 @@ type Options struct {
 // If both results have the same seeds, runs are compared in pairs, so that a few seeds are enough to show a
 // difference. If either chose its number of seeds automatically, the intervals account for that.
 func Compare(before, after *result.Result, o Options) *result.Changes {
-	c := compareResults(before, after, o, nil)
+	both := [2]*result.Result{before, after}
+	c := (&runs{own: both, results: both}).compare(o, false)
 	decide(c)
 	return c
 }
@@ -67,9 +68,10 @@ func matchStrategies(before, after *result.Result) (all []match) {
 	return all
 }
 
-// compareResults is like [Compare], but applies no approvals. If both versions are scenarios, retests has an entry
-// for each later strategy that is compared.
-func compareResults(before, after *result.Result, o Options, retests map[string]retest) *result.Changes {
+// compare is like [Compare], but applies no approvals. If isProvisional is set, a difference counts only if more seeds
+// are unlikely to overturn it.
+func (r *runs) compare(o Options, isProvisional bool) *result.Changes {
+	before, after := r.results[0], r.results[1]
 	earlier, later := before.Scenario.Settings, after.Scenario.Settings
 	was, is := before.Strategies[before.Baseline].Name, after.Strategies[after.Baseline].Name
 	if before.Strategy(is) == nil && after.Strategy(was) == nil {
@@ -83,15 +85,18 @@ func compareResults(before, after *result.Result, o Options, retests map[string]
 		WarningsFail: o.WarningsFail,
 		Partial:      before.Partial || after.Partial,
 		Settings:     changedSettings(earlier, later),
+		Seeds:        len(after.Seeds),
 	}
 	// Two saved results cannot be aligned, and other names draw other random numbers from the same seeds.
 	paired := slices.Equal(before.Seeds, after.Seeds) && !scenario.OnlyNamesDiffer(earlier, later)
 	k := comparer{
 		Method:       compare.Method{Mean: compare.StudentMean, Tolerance: o.Tolerance, Paired: paired},
 		currencies:   [2]string{before.Currency, after.Currency},
-		areScenarios: retests != nil,
+		areScenarios: r.retests != nil,
 	}
-	if before.Auto != nil || after.Auto != nil {
+	if isProvisional {
+		k.Method = k.Provisional(c.Seeds)
+	} else if before.Auto != nil || after.Auto != nil || r.results != r.own {
 		k.Mean = compare.AnytimeMean
 	}
 	matches := matchStrategies(before, after)
@@ -100,18 +105,20 @@ func compareResults(before, after *result.Result, o Options, retests map[string]
 		s := result.StrategyChanges{Name: m.is.Name, After: m.is, Misses: k.misses(was, is), IsCompared: m.isCompared}
 		if m.isCompared {
 			settings := changedSettings(settingsOf(before, m.was), settingsOf(after, m.is))
-			k.compareSystems(&s, m.was, settings, retests)
-			s.Warnings = slices.Concat(lostSafeguards(&s, after.Model), incomparableMetrics(s.Metrics),
-				questionWarnings(&s, m.was, retests[s.Name].question), k.worseAllowedMiss(m, s.Question))
+			k.compareSystems(&s, m.was, settings, r.retests)
+			s.Warnings = slices.Concat(lostSafeguards(&s, after.Model), changedConstants(settings),
+				incomparableMetrics(s.Metrics), questionWarnings(&s, m.was, r.retests[s.Name].question),
+				k.worseAllowedMiss(m, s.Question))
 		}
 		s.Warnings = append(loosened(was, is), s.Warnings...)
 		c.Strategies = append(c.Strategies, s)
 	}
+	hadSeeds, hasSeeds := len(r.own[0].Seeds), len(r.own[1].Seeds)
 	if c.Partial {
 		c.Warnings = append(c.Warnings, result.ChangeWarning{Kind: result.RunInterrupted})
-	} else if after.Auto == nil && len(after.Seeds) < len(before.Seeds) {
+	} else if r.own[1].Auto == nil && hasSeeds < hadSeeds {
 		c.Warnings = append(c.Warnings, result.ChangeWarning{Kind: result.FewerSeeds,
-			Before: float64(len(before.Seeds)), After: float64(len(after.Seeds))})
+			Before: float64(hadSeeds), After: float64(hasSeeds)})
 	}
 	for _, s := range before.Strategies {
 		isKept := func(m match) bool { return m.is.Name == s.Name || m.was != nil && m.was.Name == s.Name }
@@ -146,6 +153,9 @@ func (k *comparer) compareSystems(s *result.StrategyChanges, own *result.Strateg
 	systems.Paired = k.Paired || r.outcome != nil // A retest has the later seeds.
 	s.Offered = [2]float64{s.Before.Offered, s.After.Offered}
 	s.NewFindings = systems.findingsWithout(s.After, s.Before)
+	for i := range s.NewFindings {
+		s.NewFindings[i].IsSuspected = systems.Paired && !systems.isMoreFrequent(&s.NewFindings[i], s.Before)
+	}
 	s.ResolvedFindings = systems.findingsWithout(s.Before, s.After)
 	s.Metrics = systems.metrics(s.Before, s.After)
 	judgeTraffic(s, &own.Data)
@@ -178,27 +188,47 @@ func followsLoad(old, cur *result.Strategy) bool {
 // servesAll reports whether s keeps up with an open-loop load. Failed operations are compared separately.
 func servesAll(s *result.Strategy) bool { return !s.Overloaded && !s.IsClosedLoop() }
 
-// findingsWithout returns the diagnostics of s that other lacks, apart from plain facts, symptoms, stalls that the SLO
-// allows, and a forecast of full memory that eviction will take care of. It omits a CPU imbalance or a suspected hot
-// key unless the node is busier in s than in other, because a share also rises when other traffic falls. If the seeds
-// differ, a diagnostic may be chance unless it is in every one of several runs.
+// findingsWithout returns the diagnostics of s that other lacks, apart from plain facts, symptoms and a forecast of
+// full memory that eviction will take care of. It omits a CPU imbalance or a suspected hot key unless the node is
+// busier in s than in other, because a share also rises when other traffic falls. If the seeds differ, a diagnostic
+// may be chance unless it is in every one of several runs.
 func (k *comparer) findingsWithout(s, other *result.Strategy) []result.Diagnostic {
 	return slices.DeleteFunc(slices.Clone(s.Diagnostics), func(d result.Diagnostic) bool {
-		// A problem that has only moved to another node is not new, but one with another key or workload is.
-		matchesAnySubject := len(d.Subjects) == 0 ||
-			d.Subjects[0].Kind == result.NodeRef && d.Severity > result.Suspicious
-		same := func(o result.Diagnostic) bool {
-			return o.Rule == d.Rule && o.Severity > result.Info && !o.IsTolerated &&
-				(matchesAnySubject || slices.Contains(o.Subjects, d.Subjects[0]))
-		}
 		isRelative := d.Rule == rule.CPUImbalance || d.Rule == rule.HotKey && d.Severity == result.Suspicious
 		node := d.Name(result.NodeRef)
 		willEvict := d.Rule == rule.OutOfMemory && d.Severity == result.Minor && onlyCachesGrow(&s.Data)
 		isNoBusier := isRelative && utilizationOf(other, node) >= utilizationOf(s, node)
 		mayBeChance := !k.Paired && d.Seeds < max(2, s.Seeds)
-		return d.Severity == result.Info || d.CausedBy != "" || slices.ContainsFunc(other.Diagnostics, same) ||
-			isNoBusier || mayBeChance || willEvict || d.IsTolerated
+		return d.Severity == result.Info || d.CausedBy != "" || indexOfProblem(other.Diagnostics, &d) >= 0 ||
+			isNoBusier || mayBeChance || willEvict
 	})
+}
+
+// indexOfProblem returns the index of the diagnostic in all that is about the same problem as d, or -1. A problem
+// that has only moved to another node is the same, but one with another key or workload is not.
+func indexOfProblem(all []result.Diagnostic, d *result.Diagnostic) int {
+	matchesAnySubject := len(d.Subjects) == 0 || d.Subjects[0].Kind == result.NodeRef && d.Severity > result.Suspicious
+	return slices.IndexFunc(all, func(o result.Diagnostic) bool {
+		return o.Rule == d.Rule && o.Severity > result.Info &&
+			(matchesAnySubject || slices.Contains(o.Subjects, d.Subjects[0]))
+	})
+}
+
+// isMoreFrequent reports whether the seeds show that d occurs more often than it did before, when it was too rare to
+// be reported.
+func (k *comparer) isMoreFrequent(d *result.Diagnostic, before *result.Strategy) bool {
+	occurrences := func(seeds int) []float64 {
+		all := make([]float64, before.Seeds)
+		for i := range seeds {
+			all[i] = 1
+		}
+		return all
+	}
+	earlier := 0
+	if i := indexOfProblem(before.RareDiagnostics, d); i >= 0 {
+		earlier = before.RareDiagnostics[i].Seeds
+	}
+	return k.Values(metric.Comparison{}, false, occurrences(earlier), occurrences(d.Seeds)).Verdict == result.IsWorse
 }
 
 // utilizationOf returns the utilization of the named node, or NaN if s has no such node.

@@ -160,6 +160,7 @@ func TestCompareOtherLoads(t *testing.T) {
 			Strategies: []result.Strategy{
 				{
 					Name:       "now",
+					Seeds:      1,
 					Offered:    offered,
 					Throughput: result.Mean{Mean: served},
 					Overloaded: served < offered,
@@ -175,6 +176,7 @@ func TestCompareOtherLoads(t *testing.T) {
 	busy := result.Diagnostic{
 		Rule:     rule.CPUImbalance,
 		Severity: result.Suspicious,
+		Seeds:    1,
 		Subjects: []result.Ref{{Kind: result.NodeRef, Name: "primary 0"}},
 		Values:   map[string]float64{result.Utilization: 0.92},
 	}

@@ -70,31 +70,29 @@ func Align(scenarios [2]*scenario.Scenario, saved [2]*result.Result) (_ [2]*scen
 }
 
 // Judge is like [Compare] for the results of two scenarios that [Align] has returned, but simulates what else a fair
-// comparison needs. If either scenario is nil, it simulates nothing. Errors are those of [lab.Lab.Run].
+// comparison needs, including more seeds if chance could decide it. If either scenario is nil, it simulates nothing.
+// Errors are those of [lab.Lab.Run].
 func Judge(ctx context.Context, l *lab.Lab, scenarios [2]*scenario.Scenario, results [2]*result.Result, o Options,
 ) (*result.Changes, error) {
 	if slices.Contains(scenarios[:], nil) {
 		return Compare(results[0], results[1], o), nil
 	}
-	retests := map[string]retest{}
-	for _, m := range matchStrategies(results[0], results[1]) {
-		if !m.isCompared {
-			continue
-		}
-		r, err := runRetest(ctx, l, scenarios, m, results)
-		if err != nil {
-			return nil, err
-		}
-		retests[m.is.Name] = r
+	r, err := runEnoughSeeds(ctx, l, scenarios, results, o)
+	if err != nil {
+		return nil, err
 	}
-	c := compareResults(results[0], results[1], o, retests)
+	c := r.compare(o, false)
 	for i := range c.Strategies {
 		s := &c.Strategies[i]
 		if o.NoFailures || !needsFailureTest(s) {
 			continue
 		}
+		if c.MissesLimit() { // No line can accept that, so the tests would only delay the answer.
+			c.FailuresSkipped = true
+			break
+		}
 		changes, err := l.CompareRecoveries(ctx, [2]lab.Version{
-			{Scenario: scenarios[0], Variant: retests[s.Name].question.Variant},
+			{Scenario: scenarios[0], Variant: r.retests[s.Name].question.Variant},
 			{Scenario: scenarios[1], Variant: scenario.Variant{Base: s.Name}},
 		}, c.Tolerance)
 		if err != nil {

@@ -4,6 +4,8 @@ import (
 	"maps"
 	"slices"
 
+	"hotslot/internal/patch"
+	"hotslot/internal/scenario"
 	"hotslot/result"
 )
 
@@ -35,6 +37,17 @@ func lostSafeguards(s *result.StrategyChanges, model result.Model) (all []result
 		}
 	}
 	return all
+}
+
+// changedConstants returns a warning if any of the settings is a constant of the model.
+func changedConstants(settings []result.SettingChange) []result.ChangeWarning {
+	constants := slices.DeleteFunc(slices.Clone(settings), func(s result.SettingChange) bool {
+		return scenario.ClassOf(patch.Path(s.Path)) != scenario.ClassAssumption
+	})
+	if len(constants) == 0 {
+		return nil
+	}
+	return []result.ChangeWarning{{Kind: result.ConstantsChanged, Replacement: newValues("", constants)}}
 }
 
 // incomparableMetrics returns the warnings about metrics that only one version has.

@@ -1,0 +1,109 @@
+package gate
+
+import (
+	"context"
+	"slices"
+
+	"hotslot/internal/run/compare"
+	"hotslot/internal/run/lab"
+	"hotslot/internal/scenario"
+	"hotslot/result"
+)
+
+// Limits on the seeds of a comparison. They do not apply to those that a file asks for, or to [compare.MinSeeds].
+const (
+	mostSeeds  = 32
+	mostEvents = 400e6 // of both versions together, which take about two CPU-minutes
+)
+
+// runs holds the simulations by which two versions are compared.
+type runs struct {
+	own     [2]*result.Result // with the seeds that the versions ask for
+	results [2]*result.Result // with any added seeds
+	// If both versions are scenarios, retests has an entry for each later strategy that is compared.
+	retests map[string]retest
+}
+
+// runEnoughSeeds returns the runs of two scenarios, with as many seeds as their verdict needs, up to the limits.
+func runEnoughSeeds(ctx context.Context, l *lab.Lab, scenarios [2]*scenario.Scenario, own [2]*result.Result, o Options,
+) (r runs, err error) {
+	eventsPerSeed := 0.0
+	for _, version := range own {
+		eventsPerSeed += float64(version.Simulated.Events) / float64(len(version.Seeds))
+	}
+	most := int(max(compare.MinSeeds, min(mostSeeds, mostEvents/eventsPerSeed)))
+	err = compare.AddSeeds(len(own[1].Seeds), most, func(seeds int) (bool, error) {
+		r, err = runSeeds(ctx, l, scenarios, own, seeds)
+		return err == nil && r.dependsOnSeeds(o), err
+	})
+	return r, err
+}
+
+// dependsOnSeeds reports whether more seeds could change the verdict: it rests on differences that may be chance, or
+// nothing fails yet but something looks worse.
+func (r *runs) dependsOnSeeds(o Options) bool {
+	apparent, certain := r.compare(o, false), r.compare(o, true)
+	decide(apparent)
+	decide(certain)
+	hasSuspicion := slices.ContainsFunc(apparent.Strategies, func(s result.StrategyChanges) bool {
+		return s.HasSuspicion()
+	})
+	return certain.Verdict != result.Fail && (apparent.Verdict != certain.Verdict || hasSuspicion)
+}
+
+// runSeeds returns the runs with the given number of seeds, which is at least that of the later version.
+func runSeeds(ctx context.Context, l *lab.Lab, scenarios [2]*scenario.Scenario, own [2]*result.Result, seeds int,
+) (runs, error) {
+	r := runs{own: own, results: own, retests: map[string]retest{}}
+	if seeds > len(own[1].Seeds) {
+		var trials []lab.Trial
+		for i, s := range scenarios {
+			t := lab.AsWritten(s)
+			t.Seed, t.Seeds = own[i].Seeds[0], max(seeds, len(own[i].Seeds))
+			trials = append(trials, t)
+		}
+		results, err := l.Run(ctx, trials...)
+		if err != nil {
+			return r, err
+		}
+		for i, more := range results {
+			r.results[i] = withVerdictsOf(own[i], more)
+		}
+	}
+	for _, m := range matchStrategies(r.results[0], r.results[1]) {
+		if !m.isCompared {
+			continue
+		}
+		retest, err := runRetest(ctx, l, scenarios, m, r.results)
+		if err != nil {
+			return r, err
+		}
+		r.retests[m.is.Name] = retest
+	}
+	return r, nil
+}
+
+// withVerdictsOf returns a copy of more, a result with added seeds, whose thresholds are judged as in own. Otherwise
+// a change could pass here and fail "simulate run", or the reverse. They keep the values of all seeds, which show
+// whether a miss has become worse.
+func withVerdictsOf(own, more *result.Result) *result.Result {
+	judged := func(own, more []result.Threshold) []result.Threshold {
+		all := slices.Clone(own)
+		for i, t := range all {
+			isSame := func(u result.Threshold) bool { return u.Strategy == t.Strategy && u.Expr == t.Expr }
+			if j := slices.IndexFunc(more, isSame); j >= 0 {
+				all[i].Values = more[j].Values
+			}
+		}
+		return all
+	}
+	r := result.Rounded(more)
+	r.Assertions = judged(own.Assertions, r.Assertions)
+	for i := range r.Strategies {
+		s := &r.Strategies[i]
+		slo := own.Strategy(s.Name).SLO
+		slo.Thresholds = judged(slo.Thresholds, s.SLO.Thresholds)
+		s.SLO = slo
+	}
+	return r
+}
