@@ -41,7 +41,7 @@ func (s *Settings) Directive(path patch.Path) string {
 	actual.Node.ReplBacklogSize = cmp.Or(s.Node.ReplBacklogSize, s.Cluster.Behavior().Backlog)
 	actual.Cluster.Quorum = cmp.Or(s.Cluster.Quorum, s.Cluster.Sentinels/2+1)
 
-	table := reflect.Indirect(reflect.ValueOf(actual.decoded(string(path.Table()))))
+	table := reflect.Indirect(reflect.ValueOf(actual.Decoded(string(path.Table()))))
 	if !table.IsValid() {
 		return ""
 	}

@@ -45,6 +45,44 @@ func (s *Settings) Value(path patch.Path) any {
 	return nil
 }
 
+// Decoded returns the field that holds the setting at path or, if it has none of its own, the smallest struct or map
+// that it is decoded into. It returns nil if that is not part of s.
+func (s *Settings) Decoded(path string) any {
+	keys := strings.Split(path, ".")
+	v := reflect.ValueOf(s).Elem()
+	switch {
+	case !isSetting(keys[0]), path == "client.split" && s.Applications != nil: // They have another default.
+		return nil
+	case keys[0] == "event" && len(keys) > 1:
+		for _, e := range s.Events {
+			if e.Name == keys[1] {
+				return e
+			}
+		}
+		return nil
+	case keys[0] == "workload" && len(keys) > 1:
+		all := slices.Concat(s.Workloads, s.Recorded())
+		i := slices.IndexFunc(all, func(w Workload) bool { return w.Name == keys[1] })
+		if i < 0 {
+			return nil
+		}
+		v, keys = reflect.ValueOf(all[i]), keys[2:]
+	}
+	for _, key := range keys {
+		inner := reflect.Indirect(v)
+		if inner.Kind() != reflect.Struct {
+			break
+		}
+		settings := schema.Settings(inner.Type(), "")
+		i := slices.IndexFunc(settings, func(s schema.Setting) bool { return s.Key == key })
+		if i < 0 {
+			break
+		}
+		v = inner.FieldByIndex(settings[i].Field.Index)
+	}
+	return v.Interface()
+}
+
 // fieldAt returns the setting at path within table, and its unit. It returns the zero Value if there is none.
 func fieldAt(table reflect.Value, path patch.Path) (field reflect.Value, unit string) {
 	field = table

@@ -8,6 +8,7 @@ import (
 	"hotslot/internal/scenario/schema"
 	"hotslot/sim/fault"
 	"hotslot/workloads"
+	"hotslot/workloads/keypattern"
 )
 
 // merge returns base with the changes applied. Tables are merged key by key, and other
@@ -110,7 +111,7 @@ func supersededByKeys(key string, keys *value) bool {
 	case []*value:
 		return true
 	case string:
-		verbs := patternVerbs(names)
+		verbs := keypattern.Verbs(names)
 		isAboutTags := key == "tags" || key == "tag_weights"
 		return key == "slots" || isAboutTags && !strings.Contains(verbs, "t") ||
 			key == "fields" && !strings.Contains(verbs, "f")

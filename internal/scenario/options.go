@@ -170,7 +170,7 @@ func (s *Settings) optionApplies(key, setting string) bool {
 // clientValue returns the value of a client setting. A list is sorted, and a constant distribution becomes a duration.
 // A refresh trigger becomes "never", its delay, or the number of errors per refresh.
 func (s *Settings) clientValue(setting string) any {
-	value := s.decoded("client." + setting)
+	value := s.Decoded("client." + setting)
 	if list, ok := value.([]string); ok {
 		return slices.Sorted(slices.Values(list))
 	}

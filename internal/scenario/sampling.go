@@ -15,6 +15,7 @@ import (
 	"hotslot/sim/fault"
 	"hotslot/sim/slots"
 	"hotslot/sim/wire"
+	"hotslot/workloads/keypattern"
 )
 
 // This file decides which keys a run simulates one by one.
@@ -194,7 +195,7 @@ func (w *Workload) maxSlots() int {
 		return slots.Count
 	}
 	tag, isTagged := slots.Tag(w.KeyPattern)
-	switch verbs := patternVerbs(tag); {
+	switch verbs := keypattern.Verbs(tag); {
 	case !isTagged || strings.Contains(verbs, "d"):
 		return max(1, countOf(*w))
 	case verbs == "":

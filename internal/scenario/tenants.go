@@ -12,6 +12,7 @@ import (
 	"hotslot/sim/cluster"
 	"hotslot/sim/keyspace"
 	"hotslot/workloads"
+	"hotslot/workloads/keypattern"
 )
 
 // Portion holds the settings that size a workload by totals instead of by key counts and
@@ -235,7 +236,7 @@ func (b *binder) splitOffTenants(all *value, whole *Workload, s *Settings) {
 			w.RateLimit = limit
 		}
 		if !t.has("count") && !t.has("total_size") && w.KeyList == nil &&
-			strings.Contains(patternVerbs(w.KeyPattern), "d") {
+			strings.Contains(keypattern.Verbs(w.KeyPattern), "d") {
 			w.Count, w.TotalSize = max(1, int(float64(count)*w.Fraction)), int64(float64(size)*w.Fraction)
 		}
 		if whole.KeyList != nil || count <= 1 { // The tenant's keys are additional ones.

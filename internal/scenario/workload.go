@@ -16,6 +16,7 @@ import (
 	"hotslot/sim/keyspace"
 	"hotslot/sim/wire"
 	"hotslot/workloads"
+	"hotslot/workloads/keypattern"
 )
 
 // Workload size limits.
@@ -273,7 +274,7 @@ func (b *binder) checkKeys(t *value, w *Workload) {
 	}
 	keys := t.at("keys")
 	tags := t.at("tags")
-	verbs := patternVerbs(w.KeyPattern)
+	verbs := keypattern.Verbs(w.KeyPattern)
 	for _, verb := range []byte(verbs) {
 		b.failIf(strings.IndexByte("dtf", verb) < 0, keys,
 			"unknown placeholder %%%c. Available: %%d (number), %%t (tag), %%f (field), %%%%", verb)
@@ -295,28 +296,8 @@ func (b *binder) checkKeys(t *value, w *Workload) {
 			"template and per_primary are also set. Remove them or remove count")
 		b.require(tags, "template", `"t%d"`)
 		b.require(tags, "per_primary", "4")
-		b.failIf(tags.has("template") && patternVerbs(w.Tags.Template) != "d", tags.at("template"),
+		b.failIf(tags.has("template") && keypattern.Verbs(w.Tags.Template) != "d", tags.at("template"),
 			"%q must contain exactly one %%d and no other placeholder", w.Tags.Template)
-	}
-}
-
-// patternVerbs returns the verb letters in a key pattern. For example, %016d yields
-// "d", %% yields nothing, and a trailing % yields a space.
-func patternVerbs(pattern string) string {
-	var verbs strings.Builder
-	for {
-		_, rest, found := strings.Cut(pattern, "%")
-		if !found {
-			return verbs.String()
-		}
-		if padded := strings.TrimLeft(rest, "0123456789"); strings.HasPrefix(padded, "d") {
-			rest = padded
-		}
-		rest = cmp.Or(rest, " ")
-		if rest[0] != '%' {
-			verbs.WriteByte(rest[0])
-		}
-		pattern = rest[1:]
 	}
 }
 

@@ -4,6 +4,7 @@
 package keypattern
 
 import (
+	"cmp"
 	"regexp"
 	"strings"
 
@@ -77,6 +78,26 @@ func Numbered(pattern string) string {
 		pattern += ":" + Variable
 	}
 	return strings.ReplaceAll(pattern[:start]+strings.Replace(pattern[start:], Variable, "%d", 1), Variable, "x")
+}
+
+// Verbs returns the verb letters in the keys setting of a workload. For example, %016d yields "d",
+// %% yields nothing, and a trailing % yields a space.
+func Verbs(pattern string) string {
+	var verbs strings.Builder
+	for {
+		_, rest, found := strings.Cut(pattern, "%")
+		if !found {
+			return verbs.String()
+		}
+		if padded := strings.TrimLeft(rest, "0123456789"); strings.HasPrefix(padded, "d") {
+			rest = padded
+		}
+		rest = cmp.Or(rest, " ")
+		if rest[0] != '%' {
+			verbs.WriteByte(rest[0])
+		}
+		pattern = rest[1:]
+	}
 }
 
 // matcher returns an expression that matches the keys of pattern, with a group for each variable.

@@ -10,7 +10,6 @@ import (
 	"hotslot/internal/patch"
 	"hotslot/internal/rule"
 	"hotslot/internal/run/compare"
-	"hotslot/internal/scenario"
 	"hotslot/result"
 )
 
@@ -88,7 +87,7 @@ func (r *runs) compare(o Options, isProvisional bool) *result.Changes {
 		Seeds:        len(after.Seeds),
 	}
 	// Two saved results cannot be aligned, and other names draw other random numbers from the same seeds.
-	paired := slices.Equal(before.Seeds, after.Seeds) && !scenario.OnlyNamesDiffer(earlier, later)
+	paired := slices.Equal(before.Seeds, after.Seeds) && !onlyNamesDiffer(earlier, later)
 	k := comparer{
 		Method:       compare.Method{Mean: compare.StudentMean, Tolerance: o.Tolerance, Paired: paired},
 		currencies:   [2]string{before.Currency, after.Currency},

@@ -34,9 +34,9 @@ func Align(scenarios [2]*scenario.Scenario, saved [2]*result.Result) (_ [2]*scen
 		return scenarios[i].Inputs
 	}
 	if i := slices.IndexFunc(scenarios[:], func(s *scenario.Scenario) bool { return s != nil }); i >= 0 {
-		scenarios[i] = scenarios[i].NamedLike(inputs(1 - i))
+		scenarios[i] = namedLike(scenarios[i], inputs(1-i))
 	}
-	unpaired := [2][]string{scenario.OwnWorkloads(inputs(0), inputs(1)), scenario.OwnWorkloads(inputs(1), inputs(0))}
+	unpaired := [2][]string{ownWorkloads(inputs(0), inputs(1)), ownWorkloads(inputs(1), inputs(0))}
 	var traffic [2][]result.Traffic
 	for i, s := range scenarios {
 		if s == nil {
@@ -48,7 +48,7 @@ func Align(scenarios [2]*scenario.Scenario, saved [2]*result.Result) (_ [2]*scen
 	later := scenario.Alignment{TestLengths: map[string]float64{}}
 	startup := map[string][]string{}
 	if !slices.Contains(scenarios[:], nil) {
-		later.Renames = scenario.RenamesUnderFaults(scenarios[0], scenarios[1])
+		later.Renames = renamesUnderFaults(scenarios[0], scenarios[1])
 	}
 	for _, p := range pairsOf(traffic[0], traffic[1]) {
 		later.Renames = append(later.Renames, p.renames()...)
@@ -64,7 +64,7 @@ func Align(scenarios [2]*scenario.Scenario, saved [2]*result.Result) (_ [2]*scen
 		}
 	}
 	if !slices.Contains(scenarios[:], nil) {
-		scenarios[0].Inputs = scenarios[0].InputsLike(scenarios[1])
+		scenarios[0].Inputs = inputsLike(scenarios[0], scenarios[1])
 	}
 	return scenarios, err
 }

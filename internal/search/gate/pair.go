@@ -75,7 +75,7 @@ func (p *pair) renames() (all []scenario.Rename) {
 		was, ok := p.earlier[is.Name]
 		// One key that becomes many, or the reverse, moves the load between slots, so it is more than a new name.
 		if ok && was.Name != is.Name && keypattern.IsConstant(was.Name) == keypattern.IsConstant(is.Name) {
-			all = append(all, scenario.Rename{Workload: p.is.Workload, From: was.Name, To: is.Name})
+			all = append(all, newRename(p.is.Workload, was.Name, is.Name))
 		}
 	}
 	return all
