@@ -6,7 +6,6 @@ import (
 	"time"
 
 	"hotslot/sim"
-	"hotslot/sim/node"
 	"hotslot/sim/slots"
 	"hotslot/sim/wire"
 )
@@ -105,8 +104,7 @@ func (c *Checker) checkControl() string {
 	if violation := c.checkExports(); violation != "" {
 		return violation
 	}
-	stuck := func(n *node.Node) bool { return n.Awake() && n.CycleTime() > c.NodeTimeout } // too busy to gossip
-	c.Coverage[Agreement] = c.Settled() && !c.hasForgottenNode() && !slices.ContainsFunc(c.Nodes, stuck)
+	c.Coverage[Agreement] = c.Settled() && !c.hasForgottenNode()
 	if !c.Coverage[Agreement] {
 		return ""
 	}
@@ -152,13 +150,23 @@ func (c *Checker) Settled() bool {
 	return c.control != nil && c.Net.Healthy() && c.Sched.Now().Sub(c.lastDisturbance()) >= c.SettleTime()
 }
 
-// lastDisturbance returns the time of the last fault, congestion or migration activity, or sim.Never
+// lastDisturbance returns the time of the last fault, overload or migration activity, or sim.Never
 // while a migration tool is running.
 func (c *Checker) lastDisturbance() sim.Time {
 	if c.migrations.running > 0 {
 		return sim.Never
 	}
-	return max(c.control.lastDisturbance, c.migrations.lastEnd, c.Net.Bus.CongestedUntil)
+	return max(c.control.lastDisturbance, c.migrations.lastEnd, c.lastOverload())
+}
+
+// lastOverload returns the last time at which a congested network or an unresponsive node delayed failure detection.
+// Either can cause a failover without any fault, and keep a node from learning of it.
+func (c *Checker) lastOverload() sim.Time {
+	last := c.Net.Bus.CongestedUntil
+	for _, n := range c.Nodes {
+		last = max(last, n.LastUnresponsive(c.Sched.Now()))
+	}
+	return last
 }
 
 // checkAgreement checks that all running nodes agree on the owner of each slot, and that

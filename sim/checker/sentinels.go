@@ -54,9 +54,9 @@ func (c *Checker) sentinelSettleTime() time.Duration {
 	return 2*c.Settings.Sentinel.DownAfter + 7*c.Settings.Sentinel.FailoverTimeout + 90*time.Second
 }
 
-// lastFault returns the time of the last process or network fault, including congestion.
+// lastFault returns the time of the last process or network fault, including overload.
 func (c *Checker) lastFault() sim.Time {
-	last := c.Net.Bus.CongestedUntil
+	last := c.lastOverload()
 	for _, e := range c.Timeline.Events {
 		if e.Kind.IsInjected() {
 			last = max(last, e.At)

@@ -13,8 +13,9 @@ const cronPeriod = 100 * time.Millisecond
 
 // A cronTimer schedules the periodic work of a process.
 type cronTimer struct {
-	due   sim.Time
-	loops uint64 // number of serverCron calls (server.cronloops)
+	due    sim.Time
+	lateAt sim.Time // when the timer last ran so late that other processes could have taken the node for dead
+	loops  uint64   // number of serverCron calls (server.cronloops)
 }
 
 // newCronTimer returns a timer at a random point of its 100 ms and 1 s periods.
@@ -35,6 +36,31 @@ func (t *cronTimer) pollTimeout(start sim.Time, slack time.Duration) sim.Time {
 	}
 	timeout := (t.due.Sub(start) + time.Millisecond - 1) / time.Millisecond * time.Millisecond
 	return start.Add(timeout + slack)
+}
+
+// rearmCron schedules the next run of the timer, which has just run.
+func (n *Node) rearmCron(at sim.Time) {
+	n.cron.lateAt = n.LastUnresponsive(at)
+	n.cron.due = at.Add(cronPeriod)
+}
+
+// LastUnresponsive returns the last time, up to now, at which the node was running but its timer was overdue by more
+// than half the failure detection timeout, or 0 if that has never happened. The cause does not matter: it can be a long
+// command, a long cycle, a CPU limit or a shared core.
+func (n *Node) LastUnresponsive(now sim.Time) sim.Time {
+	var timeout time.Duration
+	switch {
+	case n.env.Gossip != nil:
+		timeout = n.env.Gossip.NodeTimeout
+	case n.env.Sentinels != nil:
+		timeout = n.env.Sentinels.DownAfter
+	default:
+		return 0
+	}
+	if n.proc.awake() && n.cron.isDue(now.Add(-timeout/2)) {
+		return now
+	}
+	return n.cron.lateAt
 }
 
 // serverCron runs the periodic work of a server, except for clusterCron.

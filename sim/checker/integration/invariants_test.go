@@ -317,3 +317,21 @@ func TestCheckDetectsSentinelDisagreement(t *testing.T) {
 		t.Errorf("after the failover: %v", err)
 	}
 }
+
+// A CPU limit unsettles a cluster only if it keeps a node from gossiping.
+func TestThrottledNodeDoesNotSettle(t *testing.T) {
+	for period, want := range map[time.Duration]bool{100 * time.Millisecond: true, 10 * time.Second: false} {
+		c := newConfig(30 * time.Second)
+		c.Node.CPULimit, c.Node.CPUPeriod = 0.01, period
+		addWorker(&c, wire.GET, 0)
+		c.Workloads[0].ThinkTime = sim.Distribution{} // The worker uses up the quota in every period.
+		cl := run(t, c)
+		if got := cl.Settled(); got != want {
+			t.Errorf("with a period of %v, Settled() = %v, want %v", period, got, want)
+		}
+		if want {
+			claimSlot5(cl)
+			wantViolation(t, cl, cl.Check(), "slot 5 is owned by")
+		}
+	}
+}
