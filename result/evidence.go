@@ -21,7 +21,7 @@ type Evidence struct {
 
 // A NodeFit compares a real node with its simulated counterpart. A measurement is 0 if it is unknown.
 type NodeFit struct {
-	Node             string  `json:"node" toml:"node" about:"name of the node in the scenario, such as \"primary 0\""`
+	Node             string  `json:"node" toml:"node" required:"primary 0" about:"name of the node in the scenario, such as \"primary 0\""`
 	Address          string  `json:"address" toml:"address" about:"name of the real node"`
 	CPU              float64 `json:"cpu" toml:"cpu" range:"0 to 2" about:"measured CPU time of the main thread, as a share of a core"`
 	SimulatedCPU     float64 `json:"simulated_cpu" toml:"simulated_cpu" range:"0 to 2" about:"simulated CPU time of the main thread; a verdict warns if it is more than 20% off"`
@@ -56,8 +56,8 @@ const (
 
 // An Input is a part of a scenario, such as its load, and the evidence for it.
 type Input struct {
-	Name   string `json:"name" toml:"name" about:"what was not measured, such as \"load\""`
-	Basis  Basis  `json:"basis" toml:"basis" choices:"estimated, unknown, invented" about:"whether the scenario has an estimate or only a placeholder; while an input is invented, every verdict is inconclusive"`
+	Name   string `json:"name" toml:"name" required:"load" about:"what was not measured, such as \"load\""`
+	Basis  Basis  `json:"basis" toml:"basis" required:"estimated" choices:"estimated, unknown, invented" about:"whether the scenario has an estimate or only a placeholder; while an input is invented, every verdict is inconclusive"`
 	Detail string `json:"detail" toml:"detail" about:"where the value comes from, or why it is unknown"`
 	Remedy string `json:"remedy,omitzero" toml:"remedy" about:"how to measure it, such as \"run redis-cli cluster nodes\""`
 	Cases  []Case `json:"cases,omitempty" toml:"cases" about:"extremes that fit the measurements, starting with the scenario as written; run, advise and capacity simulate each one"`
@@ -65,7 +65,7 @@ type Input struct {
 
 // A Case is one possible value of an unknown [Input].
 type Case struct {
-	Name    string      `json:"name" toml:"name" about:"clause that describes the case, such as \"one key gets that load\""`
+	Name    string      `json:"name" toml:"name" required:"one key gets that load" about:"clause that describes the case, such as \"one key gets that load\""`
 	Set     patch.Patch `json:"set,omitempty" toml:"set" about:"settings that make the scenario this case, as path=value; strategies apply on top of them"`
 	Answers []Answer    `json:"answers,omitempty"` // empty if the case was not simulated
 }
@@ -87,7 +87,7 @@ type Answer struct {
 // A Symptom is a problem that was observed on the real cluster.
 type Symptom struct {
 	Rule    Rule   `json:"rule" toml:"rule" about:"diagnostic rule that describes the problem, such as \"node-down\""`
-	Message string `json:"message" toml:"message" about:"what was observed"`
+	Message string `json:"message" toml:"message" required:"One node was down." about:"what was observed"`
 }
 
 // Answers returns the verdict on each strategy, and the baseline's problem if it has one.

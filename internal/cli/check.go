@@ -17,9 +17,10 @@ func (m *Main) checkCommand() *cobra.Command {
 		Use:   "check SCENARIO...",
 		Short: "Check scenarios for errors without running them",
 		Long: `Check scenarios for errors without running them. Every error is reported with its
-line number, the setting involved and a suggested fix. If a scenario replays
-recorded traffic, the recording is summarized too. For an application, check prints
-the workloads that its recording becomes.`,
+line number, the setting involved and a suggested fix. Conflicts between settings are
+reported once every value is valid in itself. If a scenario replays recorded traffic,
+the recording is summarized too. For an application, check prints the workloads that its
+recording becomes.`,
 		Example: `  simulate check hot-counter flash-sale
   simulate init mine.toml
   simulate check mine.toml`,

@@ -72,7 +72,7 @@ func TestJSONRoundTrip(t *testing.T) {
 }
 
 func TestParseRejects(t *testing.T) {
-	for _, text := range []string{"a", "a=", `a=""`, "a b=1", "=1", "a=1\nb=2", "a=\xff"} {
+	for _, text := range []string{"a", "a=", `a="`, "a b=1", "=1", "a=1\nb=2", "a=\xff"} {
 		if c, err := patch.Parse(text); err == nil {
 			t.Errorf("%q became %v", text, c)
 		}

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"math"
+	"slices"
 	"strings"
 	"unicode/utf8"
 
@@ -161,16 +162,21 @@ func writeLines(b *strings.Builder, lines []line) {
 }
 
 // Parse reads a change in the syntax of the --set flag, such as cluster.primaries=6. A value that is not valid TOML is
-// a string, which avoids nested quotes in the shell. An empty value is an error, because it usually comes from an
-// unset shell variable. Parse does not check that the setting exists.
+// a string, which avoids nested quotes in the shell. A missing value is an error, because it usually comes from an
+// unset shell variable, but a pair of quotes is [Default]. Parse does not check that the setting exists.
 func Parse(text string) (Change, error) {
 	path, value, ok := strings.Cut(text, "=")
-	if !ok || strings.Trim(value, " \t'\"") == "" || strings.ContainsAny(text, "\r\n") {
-		return Change{}, fmt.Errorf("%q has no value. Use path=value, such as cluster.primaries=6", text)
+	isReset := slices.Contains([]string{`""`, "''"}, strings.TrimSpace(value))
+	if !ok || strings.Trim(value, " \t'\"") == "" && !isReset || strings.ContainsAny(text, "\r\n") {
+		return Change{}, fmt.Errorf(`%q has no value. Use path=value, such as cluster.primaries=6, `+
+			`or 'path=""' for the default`, text)
 	}
 	keys := decodeKey(path)
 	if keys == nil || !utf8.ValidString(value) {
 		return Change{}, fmt.Errorf("%.100q is not a valid setting path. For example: cluster.primaries", path)
+	}
+	if isReset {
+		return Change{Path: Key(keys...), Value: Default}, nil
 	}
 	if _, err := decode("v = " + value); errors.Is(err, errTooComplex) {
 		return Change{}, err
@@ -212,12 +218,10 @@ func (c Change) String() string {
 // MarshalText returns the result of [Change.String], which is how saved results hold a change.
 func (c Change) MarshalText() ([]byte, error) { return []byte(c.String()), nil }
 
-// UnmarshalText is like [Parse], but also accepts [Default]. A saved result must stay readable whatever its changes
-// are, so other text becomes a change without a path, which can be printed but not applied.
+// UnmarshalText is like [Parse]. A saved result must stay readable whatever its changes
+// are, so invalid text becomes a change without a path, which can be printed but not applied.
 func (c *Change) UnmarshalText(text []byte) error {
-	if path, isReset := strings.CutSuffix(string(text), `=""`); isReset && decodeKey(path) != nil {
-		*c = Change{Path: Key(decodeKey(path)...), Value: Default}
-	} else if parsed, err := Parse(string(text)); err == nil {
+	if parsed, err := Parse(string(text)); err == nil {
 		*c = parsed
 	} else {
 		*c = Change{Value: string(text)}

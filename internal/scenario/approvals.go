@@ -20,13 +20,13 @@ func (b *binder) approvals(v *value, target *Approvals) {
 	*target = Approvals{}
 	var add func(path []string, v *value)
 	add = func(path []string, v *value) {
-		_, isText := v.data.(string)
+		text, _ := v.data.(string)
 		switch {
-		case isTable(v): // The dots in a name such as errors.rate need no quotes.
+		case len(v.table().keys) > 0 || path == nil: // The dots in a name such as errors.rate need no quotes.
 			for _, key := range v.table().keys {
 				add(append(path, key), v.get(key))
 			}
-		case isText || schema.IsNumber(v.data):
+		case strings.TrimSpace(text) != "" || schema.IsNumber(v.data):
 			(*target)[strings.Join(path, ".")] = fmt.Sprint(v.data)
 		default:
 			b.fail(v, `%s is not the size of a change. Copy the line that simulate compare prints, `+

@@ -67,6 +67,19 @@ func (b *binder) fail(v *value, format string, args ...any) {
 	}
 }
 
+// reject is like fail for a value that cannot be decoded. See [Errors.orNil].
+func (b *binder) reject(v *value, format string, args ...any) {
+	defer b.markMalformed(len(b.errs))
+	b.fail(v, format, args...)
+}
+
+// markMalformed marks the errors from the given index on as those of values that cannot be decoded.
+func (b *binder) markMalformed(from int) {
+	for i := from; i < len(b.errs); i++ {
+		b.errs[i].isMalformed = true
+	}
+}
+
 // hasTooManyErrors reports whether there are more errors than will be shown.
 func (b *binder) hasTooManyErrors() bool { return len(b.errs) > maxErrors }
 
@@ -135,7 +148,7 @@ func (b *binder) bind(v *value, target any) {
 // selects table-specific tags such as default-proxy.
 func (b *binder) table(v *value, target any, name string) {
 	if !isTable(v) {
-		b.fail(v, "%s is not a table", schema.Describe(v.data))
+		b.reject(v, "%s is not a table", schema.Describe(v.data))
 		return
 	}
 	fields := reflect.ValueOf(target).Elem()
@@ -146,23 +159,40 @@ func (b *binder) table(v *value, target any, name string) {
 		}
 		i := slices.IndexFunc(settings, func(s schema.Setting) bool { return s.Key == key })
 		if i < 0 {
-			b.fail(v.get(key), "unknown setting%s", nearestSetting(v.path, key, settings))
+			b.reject(v.get(key), "unknown setting%s", nearestSetting(v.path, key, settings))
 			continue
 		}
 		b.set(v.get(key), fields.FieldByIndex(settings[i].Field.Index), &settings[i])
 	}
+	for _, s := range settings {
+		if example := s.Tag("required"); example != "" && (!v.has(s.Key) || v.get(s.Key).data == "") {
+			b.fail(v, "%s is missing. For example: %[1]s = %q", s.Key, example)
+		}
+	}
 }
 
-// set decodes v into field. Types with their own syntax are handled here, and all
-// others by setByKind.
+// set decodes v into field. Workloads and events also check how their own settings fit together.
 func (b *binder) set(v *value, field reflect.Value, s *schema.Setting) {
+	switch p := field.Addr().Interface().(type) {
+	case *[]Workload:
+		b.workloads(v, p)
+	case *[]fault.Event:
+		b.events(v, p)
+	default:
+		defer b.markMalformed(len(b.errs))
+		b.setByType(v, field, s)
+	}
+}
+
+// setByType decodes the types that have their own syntax, and leaves the others to setByKind.
+func (b *binder) setByType(v *value, field reflect.Value, s *schema.Setting) {
 	switch p := field.Addr().Interface().(type) {
 	case *time.Duration:
 		if s.Key == "duration" || s.Key == "warmup" {
 			// time series are averaged across seeds, so all runs must be equally long
 			b.failOnError(v, s.Set(field, v.data))
 		} else {
-			b.failOnError(v, s.Set(field, b.resolveDuration(v)))
+			b.failOnError(v, s.Set(field, b.resolveDuration(v, s)))
 		}
 	case *workloads.Popularity:
 		parseText(b, v, p, parsePopularity)
@@ -189,10 +219,6 @@ func (b *binder) set(v *value, field reflect.Value, s *schema.Setting) {
 		b.table(v, *p, s.Key)
 	case *Approvals:
 		b.approvals(v, p)
-	case *[]Workload:
-		b.workloads(v, p)
-	case *[]fault.Event:
-		b.events(v, p)
 	default:
 		b.setByKind(v, field, s)
 	}

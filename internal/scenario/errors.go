@@ -16,6 +16,8 @@ type Error struct {
 
 	// IsConflict reports whether the setting is valid in itself, but another workload that uses its keys cannot follow.
 	IsConflict bool
+
+	isMalformed bool // the value could not be decoded, whatever the other settings are
 }
 
 // Error formats e as "file:line: path: message", omitting the parts that are unknown.
@@ -43,11 +45,17 @@ func (e Errors) Error() string {
 const maxErrors = 100
 
 // orNil returns the sorted errors, up to [maxErrors] of them, or nil if there are none.
+//
+// If any value is malformed, it returns only the errors about such values. The other checks have seen a placeholder
+// for it, so they may object to something that the file does not say.
 func (e Errors) orNil() error {
 	if len(e) == 0 {
 		return nil
 	}
 	sorted := e.sorted()
+	if slices.ContainsFunc(sorted, func(e Error) bool { return e.isMalformed }) {
+		sorted = slices.DeleteFunc(sorted, func(e Error) bool { return !e.isMalformed })
+	}
 	if len(sorted) > maxErrors {
 		return append(sorted[:maxErrors], Error{File: sorted[maxErrors].File, Msg: "too many errors"})
 	}

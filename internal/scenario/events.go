@@ -206,7 +206,7 @@ func (b *binder) when(v *value, t *eventTable) fault.When {
 		}
 	}
 	if _, err := schema.ParseDistribution(t.At); err == nil {
-		t.At = b.resolveDuration(v.get("at")).(string)
+		t.At = b.resolveDuration(v.get("at"), &schema.Setting{}).(string)
 	}
 	at, err := schema.ParseDuration(t.At)
 	b.failIf(err != nil, v.at("at"), `%q is not a time. For example: "5s", "random(5s, 10s)" or "never"`, t.At)

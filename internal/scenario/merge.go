@@ -50,17 +50,23 @@ func dropResets(v *value) *value {
 	return kept
 }
 
+// isReset reports whether v is a "" that does nothing but reset a shared setting. As in redis.conf, save = "" turns
+// snapshots off, and at = "" disables an event.
+func isReset(v *value) bool {
+	isEventTime := strings.HasPrefix(v.path, "event.") && strings.HasSuffix(v.path, ".at")
+	return v.data == patch.Default && v.path != "node.save" && !isEventTime
+}
+
 // checkEmptyValues rejects "" in the shared settings, where there is nothing to reset. It usually comes from an unset
-// variable in a template. As in redis.conf, save = "" turns snapshots off, and at = "" disables an event.
+// variable in a template.
 func (b *binder) checkEmptyValues(v *value) {
 	for _, key := range v.table().keys {
 		inner := v.get(key)
-		isValid := inner.path == "node.save" || key == "at" && strings.HasPrefix(v.path, "event.")
-		b.failIf(inner.data == "" && !isValid, inner,
-			`"" resets a setting only in a strategy. Give a value, or remove the line to use the default`)
-		if isTable(inner) {
-			b.checkEmptyValues(inner)
+		if isReset(inner) {
+			b.reject(inner,
+				`"" resets a setting only in a strategy. Give a value, or remove the line to use the default`)
 		}
+		b.checkEmptyValues(inner)
 	}
 }
 

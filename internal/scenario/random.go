@@ -44,13 +44,13 @@ func (l randomDuration) draw(seed uint64) time.Duration {
 
 // resolveDuration returns v's data, replacing a distribution with the drawn duration
 // or, if there is none, with its mean.
-func (b *binder) resolveDuration(v *value) any {
+func (b *binder) resolveDuration(v *value, s *schema.Setting) any {
 	text, _ := v.data.(string)
 	if _, args, _ := schema.ParseCall(text); args == nil {
 		return v.data
 	}
 	d, err := schema.ParseDistribution(text)
-	b.failOnError(v, err)
+	b.failOnError(v, s.Explain(err))
 	if drawn, ok := b.drawn[v]; ok {
 		return drawn.String()
 	}

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"io"
 	"io/fs"
+	"maps"
 	"path/filepath"
 	"reflect"
 	"slices"
@@ -244,12 +245,30 @@ func (l *loader) applyPatch(flag string, p patch.Patch) {
 			changes.table().set(key, l.keepKnownNames(changes.get(key), l.root.get(key), key))
 		}
 	}
-	l.root = merge(l.root, changes)
+	l.root = l.mergeIntoFile(changes)
 	settings := changes.filter(isSetting)
 	if l.overrides != nil {
 		settings = merge(l.overrides, settings)
 	}
 	l.overrides = settings
+}
+
+// mergeIntoFile returns l.root with the changes. A shared setting that they reset is left out, as in a file that
+// does not set it.
+func (l *loader) mergeIntoFile(changes *value) *value {
+	root := merge(l.root, changes)
+	for _, c := range changes.leaves() {
+		keys := c.Path.Keys()
+		v := changes.descend(keys)
+		if v == nil || !isReset(v) || slices.Contains(nonSettingTables, keys[0]) {
+			continue
+		}
+		tables := append(slices.Collect(maps.Values(l.root.get("strategy").table().values)), l.root, l.root.get("vary"))
+		l.failIf(!slices.ContainsFunc(tables, func(t *value) bool { return t.descend(keys) != nil }), v,
+			"the scenario does not set this, so there is nothing to reset. Check the name")
+		root = root.without(keys)
+	}
+	return root
 }
 
 // failFlag records an error in a command-line flag.
@@ -270,6 +289,8 @@ func (l *loader) header(opts Options) {
 	isHeader := func(key string) bool {
 		return !isSetting(key) && !slices.Contains(nonSettingTables, key)
 	}
+	l.checkEmptyValues(l.root.get("prices"))
+	l.checkEmptyValues(l.root.get("node_types"))
 	l.table(l.root.filter(isHeader), l.scenario, "")
 	l.catalog = l.nodeTypes()
 	l.scenario.Catalog = l.catalog

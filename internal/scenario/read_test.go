@@ -11,6 +11,7 @@ import (
 	"testing"
 	"time"
 
+	"hotslot/internal/patch"
 	"hotslot/internal/scenario/schema"
 	"hotslot/internal/testutil/golden"
 	"hotslot/internal/testutil/tier"
@@ -38,9 +39,32 @@ func TestBadFiles(t *testing.T) {
 			if s != nil || !errors.As(err, &all) {
 				t.Fatalf("got scenario %v and error %v, want Errors", s, err)
 			}
-			golden.File(t, strings.TrimSuffix(file, ".toml")+".errors", err.Error()+"\n")
+			text := err.Error() + "\n"
+			if later := errorsBehind(filepath.Base(file), string(data), all); later != nil {
+				text += "\nWithout those values:\n" + later.Error() + "\n"
+			}
+			golden.File(t, strings.TrimSuffix(file, ".toml")+".errors", text)
 		})
 	}
+}
+
+// errorsBehind returns the errors of a file once the malformed values that errs reports have been removed.
+func errorsBehind(name, text string, errs Errors) (all Errors) {
+	root, _ := parseValue(name, text)
+	for errs != nil && errs[0].isMalformed {
+		before := root.size()
+		for _, e := range errs {
+			path, _, _ := strings.Cut(e.Path, "[")
+			root = root.without(patch.Path(path).Keys())
+		}
+		if root.size() == before {
+			break
+		}
+		_, err := input{path: name, text: text, root: root}.load(nil)
+		errs, _ = errors.AsType[Errors](err)
+		all = append(all, errs...)
+	}
+	return all
 }
 
 func TestUnreadable(t *testing.T) {
@@ -218,12 +242,12 @@ func TestBadOptions(t *testing.T) {
 	}{
 		{
 			Options{Set: []string{"primaries"}},
-			`--set: "primaries" has no value. Use path=value, such as cluster.primaries=6`,
+			`--set: "primaries" has no value. Use path=value, such as cluster.primaries=6, ` +
+				`or 'path=""' for the default`,
 		},
 		{Options{Set: []string{"cluster.replicas="}},
-			`--set: "cluster.replicas=" has no value. Use path=value, such as cluster.primaries=6`},
-		{Options{Set: []string{`cluster.replicas=""`}},
-			`--set: "cluster.replicas=\"\"" has no value. Use path=value, such as cluster.primaries=6`},
+			`--set: "cluster.replicas=" has no value. Use path=value, such as cluster.primaries=6, ` +
+				`or 'path=""' for the default`},
 		{Options{Set: []string{"a b=1"}}, `--set: "a b" is not a valid setting path. For example: cluster.primaries`},
 		{
 			Options{Set: []string{"cluster.primary=6"}},

@@ -9,7 +9,8 @@
 // see package schema. The tags drive decoding, error messages, the settings reference
 // and the JSON Schema. Constraints that involve several settings are in checks.go,
 // check_events.go and workload.go. Loading does not stop at the first problem: the
-// returned [Errors] gives the line and setting of each one.
+// returned [Errors] gives the line and setting of each one. Conflicts between settings
+// are reported once every value is valid in itself.
 package scenario
 
 import (

@@ -134,6 +134,15 @@ func (v *value) filter(keep func(key string) bool) *value {
 	return v.with(kept)
 }
 
+// without returns a copy of v that lacks the value that is reached by the given keys.
+func (v *value) without(keys []string) *value {
+	kept := v.filter(func(key string) bool { return key != keys[0] || len(keys) > 1 })
+	if inner := kept.get(keys[0]); inner != nil {
+		kept.table().set(keys[0], inner.without(keys[1:]))
+	}
+	return kept
+}
+
 // size returns the number of values in v, including itself. A long string counts as several.
 func (v *value) size() int {
 	n := 1

@@ -8,6 +8,7 @@
 //	or       keyword accepted in place of a number, and stored as 0
 //	range    "1 to 10", "from 10ms", "above 0", "0 to below 1" or "0 or 1KiB to 1GiB"
 //	choices  valid values
+//	required example of a value, if the table must have one. It is meant for the tables in a list
 //	list     "simulate list" topic that provides the valid values
 //	also     synonyms, used to suggest the setting for an unknown name
 //	common   "true" if most users need the setting, so that short lists include it
@@ -35,7 +36,6 @@ package schema
 
 import (
 	"cmp"
-	"errors"
 	"fmt"
 	"maps"
 	"math"
@@ -185,14 +185,8 @@ func (s *Setting) Set(field reflect.Value, data any) error {
 		field.SetZero()
 		return nil
 	}
-	if err := s.read(field, data); errors.Is(err, errMagnitude) {
-		limits := fmt.Sprintf("0 or %g to %g", minNumber, maxNumber)
-		if s.Tag("range") != "" && !s.inRange(reflect.Indirect(field)) {
-			limits = s.Tag("range")
-		}
-		return fmt.Errorf("%v is out of range (%s)", data, limits)
-	} else if err != nil {
-		return err
+	if err := s.read(field, data); err != nil {
+		return s.Explain(err)
 	}
 	for field.Kind() == reflect.Pointer {
 		field = field.Elem()
@@ -202,9 +196,29 @@ func (s *Setting) Set(field reflect.Value, data any) error {
 	}
 	if !s.inRange(field) {
 		s.clamp(field)
-		return fmt.Errorf("%v is out of range (%s)", data, s.Tag("range"))
+		return s.outOfRange(fmt.Sprint(data))
 	}
 	return nil
+}
+
+// Explain returns the error of one of the Parse functions as an error about s. If the value is too large or too close
+// to 0 for its type, and the range of s ends before that, the error quotes the range.
+func (s *Setting) Explain(err error) error {
+	e, ok := err.(*magnitudeError) //nolint:errorlint // An error that wraps one has been explained.
+	if !ok || s.Tag("range") == "" {
+		return err
+	}
+	low, _, hasHigh := strings.Cut(strings.TrimPrefix(s.Tag("range"), "0 or "), " to ")
+	low = strings.TrimPrefix(strings.TrimPrefix(low, "from "), "above ")
+	if e.isTooLarge && hasHigh || !e.isTooLarge && s.bound(low) > 0 {
+		return s.outOfRange(e.value)
+	}
+	return err
+}
+
+// outOfRange returns the error for a value that is outside the range of s or, if s has none, negative.
+func (s *Setting) outOfRange(value string) error {
+	return fmt.Errorf("%s is out of range (%s)", value, cmp.Or(s.Tag("range"), "from 0"))
 }
 
 // read stores data in field without checking its range.
@@ -223,7 +237,7 @@ func (s *Setting) read(field reflect.Value, data any) error {
 	switch n, whole := data.(int64); s.Tag("unit") {
 	case "bytes":
 		if whole && n > maxBytes {
-			return fmt.Errorf("%d is out of range (%s)", n, cmp.Or(s.Tag("range"), sizes.limits))
+			return tooLarge(n, sizes.mostText)
 		} else if whole && n >= 0 {
 			field.SetInt(n)
 			return nil
@@ -248,7 +262,7 @@ func (s *Setting) read(field reflect.Value, data any) error {
 		// a string setting that usually holds a duration, such as an event's "at"
 		return missingUnit(data, func(text string) error { _, err := ParseDuration(text); return err }, bare)
 	}
-	return readScalar(field, data)
+	return s.readScalar(field, data)
 }
 
 // readText parses a value that is written as a string with a unit. The units are
@@ -262,7 +276,7 @@ func readText[T any](s *Setting, target *T, data any, parse func(string) (T, err
 			return nil
 		}
 		data = literal(text)
-		if data == text || !isFinite(data) {
+		if !IsNumber(data) {
 			return err
 		}
 	}
@@ -270,10 +284,10 @@ func readText[T any](s *Setting, target *T, data any, parse func(string) (T, err
 	case data == int64(0):
 		*target = *new(T)
 		return nil
-	case !IsNumber(data) || !isFinite(data):
+	case !IsNumber(data):
 		return fmt.Errorf(`%s is not a string. For example: "10%s"`, Describe(data), units[0])
 	case strings.HasPrefix(fmt.Sprint(data), "-"):
-		return fmt.Errorf("%v is out of range (%s)", data, cmp.Or(s.Tag("range"), "from 0"))
+		return s.outOfRange(fmt.Sprint(data))
 	}
 	if bare := s.Tag("bare"); bare != "" {
 		units = []string{bare}
@@ -281,23 +295,17 @@ func readText[T any](s *Setting, target *T, data any, parse func(string) (T, err
 	check := func(text string) error {
 		parsed, err := parse(text)
 		if err == nil && !s.inRange(reflect.ValueOf(parsed)) {
-			err = fmt.Errorf("%q is out of range (%s)", text, s.Tag("range"))
+			return s.outOfRange(strconv.Quote(text))
 		}
-		return err
+		return s.Explain(err)
 	}
 	return missingUnit(data, check, units...)
 }
 
-// isFinite reports whether data is anything but NaN or an infinity.
-func isFinite(data any) bool {
-	x, isFloat := data.(float64)
-	return !isFloat || !math.IsNaN(x) && !math.IsInf(x, 0)
-}
-
-// IsNumber reports whether data is an integer or a float.
+// IsNumber reports whether data is an integer or a float, other than NaN or an infinity.
 func IsNumber(data any) bool {
 	v := reflect.ValueOf(data)
-	return v.IsValid() && (v.CanInt() || v.CanFloat())
+	return v.IsValid() && (v.CanInt() || v.CanFloat() && !math.IsNaN(v.Float()) && !math.IsInf(v.Float(), 0))
 }
 
 // missingUnit returns an error that suggests adding one of the given units to a bare number. It suggests only
@@ -322,11 +330,8 @@ func missingUnit(data any, check func(text string) error, units ...string) error
 		strings.TrimPrefix(strings.Join(suggestions[:last], ", ")+" or "+suggestions[last], " or "))
 }
 
-// errMagnitude reports a number that is too large or too close to 0 to compute with.
-var errMagnitude = errors.New("out of range")
-
 // readScalar stores a string, boolean or unitless number in field.
-func readScalar(field reflect.Value, data any) error {
+func (s *Setting) readScalar(field reflect.Value, data any) error {
 	given, want := reflect.ValueOf(data), ""
 	switch field.Kind() {
 	case reflect.String:
@@ -346,25 +351,40 @@ func readScalar(field reflect.Value, data any) error {
 		}
 	case reflect.Float64:
 		want = "a number"
-		if IsNumber(data) && isFinite(data) {
+		if IsNumber(data) {
 			field.Set(given.Convert(field.Type()))
-			if x := math.Abs(field.Float()); x > maxNumber || x < minNumber && x != 0 {
-				return errMagnitude
-			}
-			return nil
+			return s.checkMagnitude(field.Float())
 		}
 	default:
 		want = "a whole number"
-		if n, ok := data.(int64); ok && (n >= 0 || field.CanInt()) {
-			field.Set(given.Convert(field.Type()))
-			return nil
+		n, isWhole := data.(int64)
+		if x, ok := data.(float64); ok && IsNumber(x) && x == math.Trunc(x) { // such as 1e6
+			if err := s.checkMagnitude(x); err != nil {
+				return err
+			}
+			n, isWhole = int64(x), true
 		}
-		if x, ok := data.(float64); ok && x == math.Trunc(x) && x >= 0 && x < 1<<53 { // such as 1e6
-			field.Set(given.Convert(field.Type()))
+		if isWhole && n < 0 && !field.CanInt() {
+			return s.outOfRange(fmt.Sprint(data))
+		} else if isWhole {
+			field.Set(reflect.ValueOf(n).Convert(field.Type()))
 			return nil
 		}
 	}
 	return fmt.Errorf("%s is not %s", Describe(data), want)
+}
+
+// checkMagnitude returns an error if x is too far from 0, or too close to it, to compute with.
+func (s *Setting) checkMagnitude(x float64) error {
+	switch size := math.Abs(x); {
+	case size == 0, size >= minNumber && size <= maxNumber:
+		return nil
+	case x < 0:
+		return s.outOfRange(fmt.Sprint(x))
+	case x > maxNumber:
+		return tooLarge(x, fmt.Sprint(maxNumber))
+	}
+	return tooSmall(x, fmt.Sprint(minNumber))
 }
 
 // Describe formats a TOML value for an error message. Strings, numbers and booleans

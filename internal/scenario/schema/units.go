@@ -1,6 +1,7 @@
 package schema
 
 import (
+	"errors"
 	"fmt"
 	"math"
 	"regexp"
@@ -40,21 +41,40 @@ type quantity struct {
 	what        string // its name, with examples
 	units       map[string]float64
 	least, most float64 // range of a value other than 0, in the base unit
-	limits      string  // that range as the user would write it
+	// the same two values as the user would write them
+	leastText, mostText string
 }
+
+// A magnitudeError reports a value that is too large or too close to 0 to compute with. Its limit is that of the type
+// of value, so it is not called a range. See [Setting.Explain].
+type magnitudeError struct {
+	value, limit string // as the user would write them
+	isTooLarge   bool
+}
+
+func (e *magnitudeError) Error() string {
+	if e.isTooLarge {
+		return fmt.Sprintf("%s is too large. The limit is %s", e.value, e.limit)
+	}
+	return fmt.Sprintf("%s is too close to 0. The limit is %s", e.value, e.limit)
+}
+
+func tooLarge(data any, limit string) error { return &magnitudeError{Describe(data), limit, true} }
+
+func tooSmall(data any, limit string) error { return &magnitudeError{Describe(data), limit, false} }
 
 // The smallest values are those that do not round to 0, which often means "no limit". The highest rate is one
 // operation per nanosecond, the resolution of simulated time.
 var (
-	sizes      = quantity{`size. For example: "200B" or "64KiB"`, SizeUnits, 1, maxBytes, "1B to 1048576TiB"}
+	sizes      = quantity{`size. For example: "200B" or "64KiB"`, SizeUnits, 1, maxBytes, "1B", "1048576TiB"}
 	bandwidths = quantity{`bandwidth. For example: "10Gbit/s" or "125MB/s"`, BandwidthUnits, 1, 1e15,
-		"1B/s to 1000000GB/s"}
+		"1B/s", "1000000GB/s"}
 	rates = quantity{`rate. For example: "10/s", "120k/s" or "90/min"`, rateUnits, 1e-9, MaxRate,
-		"0.000000001/s to 1000M/s"}
+		"0.000000001/s", "1000M/s"}
 	shares = quantity{`percentage or fraction. For example: "5%" or 0.05`, map[string]float64{"%": 0.01}, minNumber,
-		1e4, "0.0000000000001% to 1000000%"}
+		1e4, "0.0000000000001%", "1000000%"}
 	millicores = quantity{`number of cores. For example: "500m", 0.5 or 2`, map[string]float64{"": 1000, "m": 1}, 0,
-		1e9, "0 to 1000000"}
+		1e9, "0", "1000000"}
 )
 
 // MaxRate is the highest rate, in operations per second.
@@ -89,9 +109,9 @@ func (q quantity) parse(text string) (float64, error) {
 	case !ok || !known || x < 0:
 		return 0, fmt.Errorf("%q is not a %s", text, q.what)
 	case x > q.most:
-		return 0, fmt.Errorf("%q is out of range (%s)", text, q.limits)
+		return 0, tooLarge(text, q.mostText)
 	case x < q.least && number != 0:
-		return 0, fmt.Errorf("%q is out of range (0 or %s)", text, q.limits)
+		return 0, tooSmall(text, q.leastText)
 	}
 	return x, nil
 }
@@ -110,8 +130,10 @@ func ParseDuration(text string) (time.Duration, error) {
 	d, err := time.ParseDuration(compact)
 	if days, unit, ok := SplitNumber(text); ok && unit == "d" && days >= 0 {
 		hours := formatNumber(24*days) + "h"
-		if _, err := ParseDuration(hours); err != nil {
-			return 0, durationOutOfRange(text)
+		_, err := ParseDuration(hours)
+		if e, ok := errors.AsType[*magnitudeError](err); ok {
+			e.value = Describe(text)
+			return 0, e
 		}
 		return 0, fmt.Errorf(`%q: the largest supported unit is hours. Write %q`, text, hours)
 	}
@@ -120,16 +142,14 @@ func ParseDuration(text string) (time.Duration, error) {
 			`Use a fixed duration such as "10s"`, name)
 	}
 	switch overflows := err != nil && durationSyntax.MatchString(compact); {
-	case overflows, d > MaxDuration, err == nil && d == 0 && strings.ContainsAny(text, "123456789"):
-		return 0, durationOutOfRange(text)
+	case overflows, d > MaxDuration:
+		return 0, tooLarge(text, fmt.Sprintf("%.0fh", MaxDuration.Hours()))
+	case err == nil && d == 0 && strings.ContainsAny(text, "123456789"):
+		return 0, tooSmall(text, "1ns")
 	case err != nil || d < 0:
 		return 0, fmt.Errorf(`%q is not a duration. For example: "10s" or "1.5ms"`, text)
 	}
 	return d, nil
-}
-
-func durationOutOfRange(text string) error {
-	return fmt.Errorf("%q is out of range (0s or 1ns to %.0fh)", text, MaxDuration.Hours())
 }
 
 // ParseSize parses a size such as "64KiB" and returns it in bytes.
@@ -206,7 +226,7 @@ func ParseDistribution(text string) (sim.Distribution, error) {
 	case (d.Shape == sim.ShapeUniform || d.Shape == sim.ShapeLognormal) && d.B < d.A:
 		return d, fmt.Errorf("%q: the second duration is less than the first. Swap them", text)
 	case d.Mean() > MaxDuration:
-		return d, fmt.Errorf("%q is out of range (a mean of up to %.0fh)", text, MaxDuration.Hours())
+		return d, tooLarge(text, fmt.Sprintf("a mean of %.0fh", MaxDuration.Hours()))
 	}
 	return d, nil
 }
