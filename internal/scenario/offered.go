@@ -124,23 +124,29 @@ func (s Settings) AsUsual() Settings {
 	return s
 }
 
-// BufferFillTime returns how long the write buffers of w keep gathering keys after the start of a run, or 0 if w has
-// no buffers or only one key.
+// BufferFillTime returns about how long a write buffer of w gathers writes before it sends them, or 0 if w has no
+// buffers.
 func (s *Settings) BufferFillTime(w *Workload) time.Duration {
-	members := float64(max(w.Count, len(w.KeyList))) * float64(max(1, w.Elements))
-	if !w.MayAccumulate() || members <= 1 {
+	if !w.MayAccumulate() {
 		return 0
 	}
 	seconds := w.FlushInterval.Seconds()
-	if rate := s.InitialRate(w); w.FlushCount > 0 && rate > 0 {
+	if rate := s.InitialRate(w); w.FlushCount > 0 && rate > 0 && w.Recording == nil {
+		members := float64(w.StoredKeys()) * float64(max(1, w.Elements))
 		seconds = min(seconds, float64(float64(w.FlushCount-1)*members*float64(s.Client.Processes))/rate)
 	}
 	return time.Duration(seconds * float64(time.Second))
 }
 
-// FlushedBy returns the time since the start of a run by which every process has flushed a full buffer of w. That
-// takes two rounds, because the first flush may hold little. It returns 0 if [Settings.BufferFillTime] does.
-func (s *Settings) FlushedBy(w *Workload) time.Duration { return 2 * s.BufferFillTime(w) }
+// FlushedBy returns the time since the start of a run by which the timer of every process has flushed a full buffer
+// of w. That is one interval after the buffers have filled. It returns 0 if [Settings.BufferFillTime] does.
+func (s *Settings) FlushedBy(w *Workload) time.Duration {
+	fill := s.BufferFillTime(w)
+	if fill == 0 {
+		return 0
+	}
+	return fill + w.FlushInterval
+}
 
 // QueueFillTime returns about how long the job queue of w takes to reach its usual length, up to an hour. It is the
 // relaxation time of an M/M/c queue (Morse, 1955), or 0 if w has no consumers or they are less than 80% busy.

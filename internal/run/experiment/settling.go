@@ -118,12 +118,13 @@ func (p *runSpec) checkBacklogs(ctx context.Context, seed uint64) (*result.Unset
 	length := s.Warmup + s.Duration
 	var u *result.Unsettled
 	var rate float64
+	var flushed time.Duration
 	for i := range s.Workloads {
 		w := &s.Workloads[i]
 		rate += s.PeakRate(w)
+		flushed = max(flushed, s.FlushedBy(w))
 		if d := s.BufferFillTime(w); d > s.Warmup {
 			s.Warmup, u = d, &result.Unsettled{Effect: result.BuffersFill, UntilS: d.Seconds()}
-			s.Duration = max(s.Duration, s.FlushedBy(w)-d)
 		}
 		// A backlog of quick jobs comes and goes many times in a run.
 		if d := w.QueueFillTime(); d > max(s.Warmup, length) && 10*w.ProcessingTime.Mean() > length {
@@ -134,6 +135,7 @@ func (p *runSpec) checkBacklogs(ctx context.Context, seed uint64) (*result.Unset
 	if u == nil || s.Client.ColdStart { // A cold start asks for empty buffers and queues.
 		return nil, nil, nil
 	}
+	s.Duration = max(s.Duration, flushed-s.Warmup)
 	needed := s.Warmup + s.Duration
 	isAffordable := needed <= affordable*length || rate*needed.Seconds() <= fewOperations
 	if len(s.Events) > 0 || s.LoadRisesAt() != sim.Never || !isAffordable {
