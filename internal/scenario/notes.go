@@ -150,7 +150,7 @@ func (s *Settings) workloadNotes(i int) (notes []string) {
 	}
 	if w.FlushInterval >= run {
 		note("workload."+w.Name+".flush_interval",
-			"the interval is longer than the run, so the timer never flushes the buffer")
+			"the interval is longer than the run, so the timer never flushes a whole interval of writes")
 	}
 	return notes
 }

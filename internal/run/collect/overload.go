@@ -23,6 +23,11 @@ func (cs *clientStats) growingWriteQueue() int {
 	return finalLengthIfGrowing(cs.cl, cs.cl.BufferedWrites, taken)
 }
 
+// BufferedWrites returns the number of writes of workload i that the clients have acknowledged from their buffers.
+func (r *Run) BufferedWrites(i int) uint64 {
+	return r.cl.Client.LocalCache.BufferedWrites(i * workloads.MaxLoads)
+}
+
 // afterWarmup returns the part of the evenly spaced samples of a run that covers the measured interval.
 func afterWarmup(cl *cluster.Cluster, samples []int) []int {
 	return samples[int64(len(samples))*int64(cl.Span.From)/int64(cl.Span.To):]

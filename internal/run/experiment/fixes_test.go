@@ -216,3 +216,13 @@ workload.add = { kind = "keys", keys = "c:%d", count = 9, rate = "100/s", mix.in
 		t.Errorf("got %+v, want no advice to warm the buffers up", u)
 	}
 }
+
+// What a crash can lose does not depend on the length of the run.
+func TestPriceOfABufferInAShortRun(t *testing.T) {
+	r := run(t, parse(t, `duration = "1s"
+client.processes = 2
+workload.add = { kind = "counter", key = "c", rate = "100/s", flush_interval = "1h" }`), Options{})
+	if got := r.Strategies[0].Cost.Buffered; got != 3600e6 {
+		t.Errorf("got %v µs of buffered writes, want an hour", got)
+	}
+}

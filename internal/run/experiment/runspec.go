@@ -308,6 +308,7 @@ func (p *runSpec) run(
 	if window, ok := p.strategy.Settings.PeakWindow(); ok {
 		out.Peak = m.Peak(window)
 	}
+	out.Cost.Buffered = max(out.Cost.Buffered, p.longestBuffering(m))
 	m.AddWorkloadSeries(&out.Strategy, slos)
 	diagnosis.Detect(m, &out.Strategy, slos)
 	out.Runs = []result.SeedMetrics{{Seed: seed, Values: p.comparedValues(m, out.Workloads)}}

@@ -83,6 +83,18 @@ func unflushed(s *scenario.Settings) (all []result.Unfinished) {
 	return all
 }
 
+// longestBuffering returns how long, in microseconds, the buffers that m has used hold a write once they are full.
+// A short run does not show that.
+func (p *runSpec) longestBuffering(m *collect.Run) float64 {
+	s, longest := &p.strategy.Settings, time.Duration(0)
+	for i := range s.Workloads {
+		if m.BufferedWrites(i) > 0 {
+			longest = max(longest, s.BufferFillTime(&s.Workloads[i]))
+		}
+	}
+	return float64(longest.Microseconds())
+}
+
 // checkSeries looks for a transient in the time series of m, and measures only what follows it.
 func (p *runSpec) checkSeries(ctx context.Context, seed uint64, m *collect.Run) (
 	*result.Unsettled, *collect.Run, error) {
