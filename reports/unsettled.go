@@ -29,8 +29,8 @@ func describeUnsettled(u *result.Unsettled) string {
 		return "the local caches are too large to start full, so they miss too often. " +
 			"Simulate fewer client.processes with the same total load"
 	case result.CachesStartFull:
-		return "the local caches start fuller than they stay. " +
-			"To start them as they are in the long run, remove warm = true"
+		return "the caches start fuller than they stay. " +
+			"To start them as they are in the long run, remove warm = true or origin.fill_time"
 	case result.BuffersFill:
 		return fmt.Sprintf(`the write buffers start empty, and take %s to fill. `+remedy,
 			text.Seconds(u.UntilS), u.Warmup().Seconds())

@@ -40,7 +40,7 @@ const (
 	BuffersFill StartEffect = "buffers"
 	// QueuesFill means that job queues start empty, and that their backlog takes longer than the run to build up.
 	QueuesFill StartEffect = "queues"
-	// CachesStartFull means that the scenario starts its local caches with more values than they keep in the long run.
+	// CachesStartFull means that the scenario starts its caches with more values than they keep in the long run.
 	CachesStartFull StartEffect = "full-caches"
 	// CachesTooLarge means that the local caches start with only their hottest keys. It lasts for the whole run.
 	// Early and Late are the summed utilization of the nodes, as measured and as estimated with full caches.

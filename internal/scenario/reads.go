@@ -95,8 +95,8 @@ func (s *Settings) AnyCache(f func(*cache.Config) bool) bool {
 	return slices.ContainsFunc(s.Workloads, func(w Workload) bool { return f(s.CacheOf(&w)) })
 }
 
-// WithSettledCaches returns a copy of s in which the local caches that are stated to start full hold only what they
-// would after a long time. It reports whether there are any.
+// WithSettledCaches returns a copy of s in which the caches that are stated to start full hold only what they would
+// after a long time. That includes a cluster in front of an origin. It reports whether there are any.
 func (s Settings) WithSettledCaches() (settled Settings, isChanged bool) {
 	settle := func(c cache.Config) cache.Config {
 		if c.Entries > 0 && c.Warm != nil && *c.Warm {
@@ -111,7 +111,10 @@ func (s Settings) WithSettledCaches() (settled Settings, isChanged bool) {
 			w.Cache = new(settle(*w.Cache))
 		}
 	}
-	if isChanged { // Otherwise, those caches would start empty.
+	if o := &s.Origin; o.Enabled() && !o.StartsEmpty() && (o.Warm != nil || o.FillTime > 0) {
+		o.Warm, o.FillTime, isChanged = nil, 0, true
+	}
+	if isChanged { // Otherwise, the local caches would start empty.
 		s.Client.ColdStart, s.Proxy.ColdStart = false, false
 	}
 	return s, isChanged

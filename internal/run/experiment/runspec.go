@@ -90,7 +90,6 @@ func newRunSpec(s scenario.Strategy, wanted []result.Quantity, cache *workloads.
 		return nil, err
 	}
 	firstKey, count := map[*workloads.Keys]wire.Key{}, 0
-	var sets []*workloads.Keys
 	for i := range s.Settings.Workloads {
 		spec := s.Settings.Workloads[i].Spec
 		spec.Distribution = s.Settings.Cluster.KeyDistribution()
@@ -101,16 +100,12 @@ func newRunSpec(s scenario.Strategy, wanted []result.Quantity, cache *workloads.
 		if _, shared := firstKey[w.Keys()]; !shared {
 			firstKey[w.Keys()] = wire.Key(count)
 			count += w.Keys().Len()
-			sets = append(sets, w.Keys())
 		}
 		p.workloads = append(p.workloads, collect.Workload{Workload: w, Spec: &s.Settings.Workloads[i].Spec,
 			First: firstKey[w.Keys()]})
 	}
 	var owners []int
-	for _, keys := range sets {
-		set, owner := p.keySet(keys, firstKey[keys])
-		p.keySets, owners = append(p.keySets, set), append(owners, owner)
-	}
+	p.keySets, owners = p.describeKeySets()
 	p.buildKeyTables(owners, count)
 	p.keys.Integers, p.keys.Permanent = p.smallIntegers(), p.counterKeys()
 	p.poolSizes, err = usualPoolSizes(&s.Settings, cache)

@@ -32,6 +32,19 @@ func (p *runSpec) keyRates(rateOf func(*scenario.Workload) float64) cache.KeyRat
 	}
 }
 
+// describeKeySets calls [runSpec.keySet] for each distinct set of keys.
+func (p *runSpec) describeKeySets() (sets []cluster.KeySet, owners []int) {
+	seen := map[*workloads.Keys]bool{}
+	for _, w := range p.workloads {
+		if !seen[w.Keys()] {
+			seen[w.Keys()] = true
+			set, owner := p.keySet(w.Keys(), w.First)
+			sets, owners = append(sets, set), append(owners, owner)
+		}
+	}
+	return sets, owners
+}
+
 // keySet describes keys, whose IDs begin at first. It also returns the index of their [scenario.Settings.Owner].
 func (p *runSpec) keySet(keys *workloads.Keys, first wire.Key) (set cluster.KeySet, owner int) {
 	s := &p.strategy.Settings
