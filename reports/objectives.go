@@ -83,19 +83,22 @@ func decidingObjectives(s *result.Strategy) []result.Threshold {
 // not meet it.
 func sloLines(r *result.Result) []doc.Line {
 	var stated, defaults, jobs []string
+	peak := "The peak is "
 	for _, t := range shownObjectives(r) {
 		switch job := t.Quantity.Window.Job; {
 		case t.IsDefault:
 			defaults = append(defaults, DescribeObjective(t.Condition))
 		case !t.AtPeak:
 			stated = append(stated, DescribeObjective(t.Condition))
-		case job != "" && !slices.Contains(jobs, job):
+		case job == "":
+			peak = "The peaks are the highest rate and "
+		case !slices.Contains(jobs, job):
 			jobs = append(jobs, job)
 		}
 	}
 	msg := describeSLO(stated, defaults)
 	if jobs != nil {
-		msg += ". The peak is the first second of each round of " + text.List(jobs)
+		msg += ". " + peak + "the first second of each round of " + text.List(jobs)
 	}
 	return append([]doc.Line{line("SLO", msg)}, missedSeedLines(r)...)
 }

@@ -146,7 +146,7 @@ type Quantity struct {
 	// for example {"workload": "page-views"} or {"node": "primary 0"}
 	Selector map[string]string `json:"selector,omitempty"`
 	Window   Window            `json:"window,omitzero"`
-	// the outages are left out; there is no Window then
+	// the outages are left out
 	OutsideOutages bool `json:"outside_outages,omitzero"`
 
 	// WorstCase asks for +Inf instead of a value that the end of the run cut short. It is
@@ -239,7 +239,7 @@ func (q Quantity) ComparedLabel() string {
 func (q Quantity) When() string {
 	switch w := q.Window; {
 	case q.OutsideOutages:
-		return " outside outages"
+		return Quantity{Window: w}.When() + " outside outages"
 	case w.Job != "":
 		return " when " + w.Job + " starts"
 	case w.ToEnd:

@@ -53,17 +53,16 @@ func (s *Settings) PeakObjectives(limits []threshold.Threshold) (all []threshold
 	jobs := s.jobWindows()
 	for _, t := range limits {
 		q := t.Quantity
-		if t.IsDefault || !q.Metric.Info().AcceptsWindow() || q.HasWindow() || q.OutsideOutages {
+		if t.IsDefault || !q.Metric.Info().AcceptsWindow() || q.HasWindow() {
 			continue
 		}
-		t.AtPeak = true
 		isDilutedLatency := q.IsLatency() && q.Metric != metric.MaxLatency
 		if hasSchedule && (isDilutedLatency || q.IsUtilization) {
-			all = append(all, t.During(peak))
+			all = append(all, t.ForPeak(peak))
 		}
 		if isDilutedLatency {
 			for _, job := range jobs {
-				all = append(all, t.During(job))
+				all = append(all, t.ForPeak(job))
 			}
 		}
 	}

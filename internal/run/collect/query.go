@@ -66,8 +66,10 @@ func (r *Run) value(quantity result.Quantity, isWindowRun bool) float64 {
 	}
 	if quantity.OutsideOutages || quantity.Window.Job != "" {
 		q.ops = q.ops.without(r.gapsOf(quantity))
-		q.from, q.to = r.cl.Span.From, r.cl.Span.To
-		return q.bound(&e, e.windowValue(q))
+		if quantity.Window.Job != "" || !quantity.HasWindow() {
+			q.from, q.to = r.cl.Span.From, r.cl.Span.To
+			return q.bound(&e, e.windowValue(q))
+		}
 	}
 	if quantity.HasWindow() {
 		var happened bool

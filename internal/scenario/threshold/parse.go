@@ -362,17 +362,22 @@ func parsePercent(word, example string) (float64, error) {
 	return share / 100, nil
 }
 
-// window parses the optional time window of a quantity.
-func (p *parser) window(q *result.Quantity, info *metric.Info) (err error) {
-	word := p.peek()
-	if word == "outside" {
-		if !info.AcceptsGaps() {
-			return fmt.Errorf(`%s cannot leave out outages. Use a window such as "from 30s to 60s"`, info.Name)
-		}
-		p.next()
-		q.OutsideOutages = true
-		return p.expect("outages", "outside outages")
+// window parses the optional time window of a quantity, and then an optional "outside outages".
+func (p *parser) window(q *result.Quantity, info *metric.Info) error {
+	if err := p.period(q, info); err != nil || p.peek() != "outside" {
+		return err
 	}
+	if !info.AcceptsGaps() {
+		return fmt.Errorf(`%s cannot leave out outages. Use a window such as "from 30s to 60s"`, info.Name)
+	}
+	p.next()
+	q.OutsideOutages = true
+	return p.expect("outages", "outside outages")
+}
+
+// period parses the times, the event or the job of a window, if there are any.
+func (p *parser) period(q *result.Quantity, info *metric.Info) (err error) {
+	word := p.peek()
 	if word == "when" {
 		if !info.AcceptsGaps() {
 			return fmt.Errorf(`%s cannot be limited to the rounds of a job. Use a window such as "from 30s to 31s"`,

@@ -43,16 +43,28 @@ func (t Threshold) ForWorkload(name string) Threshold {
 	return t
 }
 
-// During returns t restricted to a job, or to a window between two fixed times. It must be an objective without
-// a window.
+// During returns t restricted to a window between two fixed times, including any outage in it. It must be an
+// objective without a window.
 func (t Threshold) During(w result.Window) Threshold {
-	comparison := t.Expr[strings.LastIndex(t.Expr, string(t.Op)):] // in the user's units
 	t.Quantity.OutsideOutages = false
+	return t.in(w)
+}
+
+// ForPeak returns t repeated for a peak of the load, which is a job or a window between two fixed times. It must be an
+// objective without a window. If t leaves out the outages, so does the result.
+func (t Threshold) ForPeak(w result.Window) Threshold {
+	t.AtPeak = true
+	return t.in(w)
+}
+
+func (t Threshold) in(w result.Window) Threshold {
+	comparison := t.Expr[strings.LastIndex(t.Expr, string(t.Op)):] // in the user's units
 	when := fmt.Sprintf(" from %gs to %gs", w.From.Seconds(), w.To.Seconds())
 	if w.Job != "" {
 		when = result.Quantity{Window: w}.When()
 	}
-	t.Expr = t.Quantity.String() + when + " " + comparison
+	subject := result.Quantity{Metric: t.Quantity.Metric, Selector: t.Quantity.Selector}
+	t.Expr = subject.String() + when + t.Quantity.When() + " " + comparison
 	t.Quantity.Window = w
 	return t
 }
