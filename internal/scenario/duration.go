@@ -31,7 +31,7 @@ func (s *Settings) FullDuration() time.Duration {
 			end = max(end, w.Ramp.From+w.Ramp.Over.Mean())
 		}
 		if w.Kind.Info().Periodic {
-			end = max(end, observed(*cmp.Or(w.From, new(w.Every.Mean()))+s.jobTime(w)))
+			end = max(end, observed(s.firstMeasuredRound(w)+s.jobTime(w)))
 		}
 	}
 	timeout, _ := s.FailureTimeout()

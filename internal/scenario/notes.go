@@ -143,6 +143,9 @@ func (s *Settings) workloadNotes(i int) (notes []string) {
 	}
 	if w.Kind.Info().Periodic && w.From != nil && *w.From >= run {
 		note("workload."+w.Name+".from", "the first burst is at %v, so the workload sends nothing", *w.From)
+	} else if w.Kind.Info().Periodic && w.From != nil && s.firstMeasuredRound(w) >= run {
+		note("workload."+w.Name+".from", "no burst starts after the warm-up, so none is judged. Set from = %q",
+			s.Warmup.String())
 	}
 	if w.BuffersWrites() && (w.BatchSize() > 1 || w.Copies > 1) {
 		notes = append(notes, "workload."+w.Name+": writes to several keys or copies are sent at once, because only "+

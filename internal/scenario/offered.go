@@ -261,24 +261,25 @@ func (s *Settings) PeakWindow() (result.Window, bool) {
 	return longest, longest.To-longest.From < s.Duration
 }
 
-// jobWindows returns a window for each job that starts during the measurement, and pauses for long enough that the
-// rest of the run would dilute it.
+// jobWindows returns a window for each job that pauses for long enough that the rest of the run would dilute it.
 func (s *Settings) jobWindows() (all []result.Window) {
 	for i := range s.Workloads {
-		w := &s.Workloads[i]
-		every := w.Every.Mean()
-		if min(every, s.Duration) <= result.JobStart {
-			continue
-		}
-		first := *cmp.Or(w.From, &every)
-		if first < s.Warmup {
-			first += (s.Warmup - first + every - 1) / every * every
-		}
-		if first < s.runTime() {
+		if w := &s.Workloads[i]; min(w.Every.Mean(), s.Duration) > result.JobStart {
 			all = append(all, result.Window{Job: w.Name})
 		}
 	}
 	return all
+}
+
+// firstMeasuredRound returns when the first round of job w after the warm-up starts, if its intervals have their mean
+// length.
+func (s *Settings) firstMeasuredRound(w *Workload) time.Duration {
+	every := w.Every.Mean()
+	first := *cmp.Or(w.From, &every)
+	if first < s.Warmup && every > 0 {
+		first += (s.Warmup - first + every - 1) / every * every
+	}
+	return first
 }
 
 // AtPeak returns a copy of s in which each workload with a schedule has its highest rate throughout.

@@ -20,6 +20,7 @@ type JobRecorder struct {
 	Finished int           // bursts that ended in the measurement window
 	Longest  time.Duration // of those bursts
 	OnTime   int           // those bursts that ended before the next one was due
+	Whole    int           // those bursts that were also due in the window
 
 	schedule JobSchedule
 	span     Span
@@ -56,6 +57,9 @@ func (r *JobRecorder) End(n uint64, at sim.Time) {
 		if p.last <= r.startOf(burst+1) {
 			r.OnTime++
 		}
+		if r.startOf(burst) >= r.span.From {
+			r.Whole++
+		}
 	}
 	for len(r.open) > 0 && r.open[0].ended == size {
 		r.open = r.open[1:]
@@ -67,12 +71,17 @@ func (r *JobRecorder) End(n uint64, at sim.Time) {
 // returns 0 if there is none.
 func (r *JobRecorder) InProgress() time.Duration { return max(0, r.span.To.Sub(r.startOf(r.oldest))) }
 
-// Progress returns when the oldest burst that has not ended is due, and the share of its operations that have ended.
+// Progress returns when the oldest burst after the warm-up that has not ended is due, and the share of its operations
+// that have ended.
 func (r *JobRecorder) Progress() (due sim.Time, done float64) {
-	if len(r.open) > 0 {
-		done = float64(r.open[0].ended) / float64(r.schedule.Size())
+	burst := r.oldest
+	for r.startOf(burst) < r.span.From {
+		burst++
 	}
-	return r.startOf(r.oldest), done
+	if i := burst - r.oldest; i < uint64(len(r.open)) {
+		done = float64(r.open[i].ended) / float64(r.schedule.Size())
+	}
+	return r.startOf(burst), done
 }
 
 func (r *JobRecorder) startOf(burst uint64) sim.Time {

@@ -130,7 +130,7 @@ func (r *Run) timeForWorkload(i int) (until float64) {
 			until = max(until, seconds(end))
 		}
 	}
-	if bursts := r.clients.groups[i].job; bursts != nil && bursts.Finished == 0 {
+	if bursts := r.clients.groups[i].job; bursts != nil && bursts.Whole == 0 {
 		until = max(until, r.timeToComplete(bursts.Progress()))
 	}
 	return until

@@ -226,3 +226,11 @@ workload.add = { kind = "counter", key = "c", rate = "100/s", flush_interval = "
 		t.Errorf("got %v µs of buffered writes, want an hour", got)
 	}
 }
+
+// Without a duration, the run lasts until a round that starts after the warm-up has ended.
+func TestDefaultDurationSkipsRoundInWarmup(t *testing.T) {
+	s := parse(t, `workload.job = { kind = "burst", keys = "r:%d", count = 9, size = 9, every = "30s", from = "0s" }`)
+	if got := s.Strategies[0].Settings.Duration.Seconds(); got < 30 || got > 40 {
+		t.Errorf("got a duration of %v s, want a little over 30", got)
+	}
+}
