@@ -7,6 +7,7 @@ import (
 
 	"hotslot/result"
 	"hotslot/sim"
+	"hotslot/sim/cache"
 	"hotslot/sim/clientstats"
 	"hotslot/sim/wire"
 )
@@ -65,6 +66,8 @@ type group struct {
 	stranded  uint64                   // open-loop operations that wait for a failed node when the arrivals stop
 	job       *clientstats.JobRecorder // set if the group is one periodic workload
 	clientstats.Measured
+
+	origin *cache.Origin // set if the operations are the queries of that database
 
 	gaps gaps // left out of every window
 }

@@ -62,7 +62,7 @@ func (r *Run) overloaded() bool {
 // of the origin keeps growing until the end of the run, or would if clients did not give up.
 func (r *Run) FallsBehind() bool {
 	fallsBehind := func(g group) bool { return r.backlogGrows(&g) || r.clientsGiveUp(&g) || r.poolsExhausted(&g) }
-	origin := group{recorders: []*clientstats.Recorder{r.clients.origin()}}
+	origin := group{recorders: []*clientstats.Recorder{r.clients.origin()}, origin: &r.cl.Config.Origin}
 	return fallsBehind(r.clients.all) || fallsBehind(r.clients.background) || r.backlogGrows(&origin) ||
 		slices.ContainsFunc(r.clients.groups, fallsBehind)
 }
@@ -93,6 +93,10 @@ func (r *Run) backlogGrowsSince(of *group, from sim.Time) bool {
 	g.recorders = slices.DeleteFunc(slices.Clone(g.recorders), isClosedLoop)
 	first, _ := span.Between(from, span.To)
 	started, inFlight := float64(g.started(from, span.To)), g.inFlight(span)
+	running := g.runsAtOnce(started / span.To.Sub(from).Seconds())
+	for i := range inFlight {
+		inFlight[i] = max(0, inFlight[i]-running)
+	}
 	final := inFlight[len(inFlight)-1] - int64(g.stranded)
 	growth := float64(final - inFlight[first])
 	faults, _ := r.faults()
@@ -118,6 +122,15 @@ func (r *Run) backlogGrowsSince(of *group, from sim.Time) bool {
 	early := g.window(quarter(from, length, 1), quarter(from, length, 2))
 	late := g.window(quarter(from, length, 3), span.To)
 	return growth > obvious*started || (late.Mean()-early.Mean()).Seconds() > slight*length.Seconds()/2
+}
+
+// runsAtOnce returns how many operations of g can be in flight without being a backlog, if they start at the given
+// rate per second. That is the concurrency of an origin that can sustain the rate, and otherwise 0.
+func (g *group) runsAtOnce(rate float64) int64 {
+	if o := g.origin; o != nil && rate*o.QueryTime.Mean().Seconds() < float64(o.Concurrency) {
+		return int64(o.Concurrency)
+	}
+	return 0
 }
 
 // Backlog returns the number of operations that are in flight when the arrivals stop.
