@@ -335,12 +335,16 @@ func loadAnswer(c *result.Capacity) string {
 
 // describeUndecided returns the sentences for a strategy whose runs are inconclusive, and what to do about it.
 func describeUndecided(s *result.StrategyCapacity) string {
-	about := ""
+	about, remedy := "", ""
 	if s.Limit.SLO.Expr != "" {
 		about = " on " + DescribeObjective(s.Limit.SLO)
 	}
-	return fmt.Sprintf("The runs of %s are inconclusive%s. Add seeds with --seeds, or raise the duration.",
-		s.Name, about)
+	if t := s.Limit.Measured; t != nil && t.NeedsSeeds() {
+		remedy = " Add seeds with --seeds, or raise the duration."
+	} else if run := s.Limit.Strategy; run != nil {
+		about = " on " + listDeciding(&run.SLO)
+	}
+	return fmt.Sprintf("The runs of %s are inconclusive%s.%s", s.Name, about, remedy)
 }
 
 // groupUnmet groups the strategies for which a finished search found nothing that passes.

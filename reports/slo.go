@@ -2,6 +2,7 @@ package reports
 
 import (
 	"fmt"
+	"slices"
 
 	"hotslot/internal/metric"
 	"hotslot/internal/text"
@@ -37,10 +38,16 @@ func listDeciding(slo *result.SLO) string {
 			all = append(all, describeUnfinished(u)+", for which the run ends too early")
 		}
 	}
+	msg := text.List(all)
 	if slo.NeededS > 0 {
-		return fmt.Sprintf("%s; try --duration %.0fs", text.List(all), slo.NeededS)
+		msg += fmt.Sprintf("; try --duration %.0fs", slo.NeededS)
 	}
-	return text.List(all)
+	mayEvict := func(t result.Threshold) bool { return t.Caps(metric.EvictedNeeded) && t.AtLeast }
+	if slo.Verdict == result.Inconclusive && slices.ContainsFunc(slo.With(slo.Verdict), mayEvict) {
+		msg += "; add memory, give those keys no TTL under a volatile-* policy, " +
+			"or raise the limit on evicted_keys.needed to their count"
+	}
+	return msg
 }
 
 // describeUnfinished names an element of [result.SLO.Unfinished].

@@ -149,7 +149,7 @@ type Quantity struct {
 	// the outages are left out
 	OutsideOutages bool `json:"outside_outages,omitzero"`
 
-	// WorstCase asks for +Inf instead of a value that the end of the run cut short. It is
+	// WorstCase asks for an upper bound, such as +Inf, of a value that the end of the run cut short. It is
 	// used while a condition is evaluated, and is never set in a result.
 	WorstCase bool `json:"worst_case,omitzero"`
 	// Settled asks for the value without the part of the run that its start affects. It is used likewise.

@@ -143,6 +143,12 @@ type UnseenWrites struct {
 	AreBuffered bool `json:"are_buffered,omitzero"`
 }
 
+// NeedsSeeds reports whether t is inconclusive only because its confidence interval contains the limit.
+func (t *Threshold) NeedsSeeds() bool {
+	hasOtherCause := t.AtLeast || t.DependsOnStart || t.LacksKeys || t.Unseen.Workload != ""
+	return t.Verdict == Inconclusive && !hasOtherCause && t.CI95[0] < t.CI95[1]
+}
+
 // Mean returns the measured value with its confidence interval.
 func (t *Threshold) Mean() Mean {
 	return Mean{float64(t.Value), float64(t.CI95[0]), float64(t.CI95[1]), t.N}

@@ -87,19 +87,20 @@ func (o *Outlook) bytesOf(s *setOutlook, seconds, growth float64) (bytes float64
 	return max(s.today, bytes)
 }
 
-// KeysAtRisk returns the keys that must be kept although the policy can evict them, and how many of them exceed a limit
-// in bytes even if all others are evicted first. The other arguments are those of [Outlook.Needed].
+// KeysAtRisk returns how many different keys the policy can ever evict although they must be kept, and how many of them
+// exceed a limit in bytes even if all others are evicted first. The other arguments are those of [Outlook.Needed].
 func (o *Outlook) KeysAtRisk(seconds, growth, limit float64) (keys, displaced float64) {
-	bytes := 0.0
+	var bytes, live float64
 	for _, s := range o.sets {
-		if s.neededKeys > 0 {
-			evictable := float64((1 - s.kept) * o.bytesOf(&s, seconds, growth))
+		evictable := float64((1 - s.kept) * o.bytesOf(&s, seconds, growth))
+		if s.neededKeys > 0 && evictable > 0 {
 			bytes += evictable
-			keys += min(s.neededKeys, evictable/s.keyBytes)
+			keys += s.neededKeys
+			live += min(s.neededKeys, evictable/s.keyBytes)
 		}
 	}
 	_, kept := o.Needed(seconds, growth)
-	return keys, keys * min(1, max(0, kept+bytes-limit)/max(1, bytes))
+	return keys, live * min(1, max(0, kept+bytes-limit)/max(1, bytes))
 }
 
 // DataBytes returns the memory that node i uses for data now, or 0 if maxmemory is not set.

@@ -53,7 +53,7 @@ type projection struct {
 	// Seconds since the start of the run until the data reaches maxmemory, and until the part that cannot be
 	// evicted does. They are +Inf if that never happens.
 	fullAt, rejectsAt float64
-	// Keys at the horizon that must be kept but that the policy can evict, and those of them that cannot fit.
+	// Keys that must be kept but that the policy can evict, and those of them that cannot fit at the horizon.
 	atRisk, displaced float64
 }
 
@@ -135,12 +135,15 @@ func evictedNeeded(q *query) float64 {
 // requires that they are kept.
 func (r *Run) DisplacedKeys(i int) float64 { return r.projections[i].displaced }
 
-// mayEvictNeeded reports whether a primary fills up while its policy can evict keys that must be kept. Even busy keys
-// are not safe then, because the policy chooses among a few sampled keys, which may all be busy.
-func mayEvictNeeded(q *query) bool {
-	return slices.ContainsFunc(q.run.projections, func(p projection) bool {
-		return p.atRisk > 0 && p.displaced == 0 && p.fullAt < metric.Horizon.Seconds()
-	})
+// mostEvictedNeeded returns the number of keys that must be kept, but that the policy can evict from the primaries that
+// fill up. Even busy keys are not safe there, because the policy chooses among a few keys, which may all be busy.
+func mostEvictedNeeded(q *query) (keys float64) {
+	for _, p := range q.run.projections {
+		if p.fullAt < metric.Horizon.Seconds() {
+			keys += p.atRisk
+		}
+	}
+	return math.Ceil(keys)
 }
 
 // FullestContainer returns the node whose data and copy-on-write memory add up to the most, and both amounts in

@@ -30,6 +30,9 @@ type evaluation struct {
 	// value only a lower bound.
 	truncated func(*query) bool
 
+	// atMost takes the place of truncated for a value that can grow after the run, but only so far.
+	atMost func(*query) float64
+
 	timeline bool // counts timeline events
 }
 
@@ -542,7 +545,7 @@ var evaluations = map[metric.ID]evaluation{
 		value:     sumCounters(func(c *serverstats.Counters) float64 { return float64(c.Evictions.Count) }),
 		truncated: evictsLater,
 	},
-	metric.EvictedNeeded: {value: evictedNeeded, truncated: mayEvictNeeded},
+	metric.EvictedNeeded: {value: evictedNeeded, atMost: mostEvictedNeeded},
 	metric.LFUCounterMax: {value: func(q *query) float64 {
 		return largest(q.nodes.eachRunning(func(i int) float64 {
 			n := q.cl.Nodes[i]

@@ -11,10 +11,10 @@ import (
 )
 
 // WorstCase returns a quantity for the upper bound of q. Its value is the same as that of q,
-// unless the end of the run cuts the measurement short, in which case it is +Inf.
+// unless the end of the run cuts the measurement short, in which case it is usually +Inf.
 func WorstCase(q result.Quantity) result.Quantity {
 	e := evaluations[q.Metric]
-	q.WorstCase = e.truncated != nil && (!q.HasWindow() || e.windowValue != nil)
+	q.WorstCase = (e.truncated != nil || e.atMost != nil) && (!q.HasWindow() || e.windowValue != nil)
 	return q
 }
 

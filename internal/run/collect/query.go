@@ -97,9 +97,12 @@ func (q *query) useCountersOf(w sim.Window) {
 	q.owners = q.owners.before(w.To)
 }
 
-// bound returns value, or never if q asks for an upper bound and the measurement was cut
-// short.
+// bound returns value, or its upper bound if q asks for that. Unless the metric has one, the bound of a measurement
+// that was cut short is never.
 func (q *query) bound(e *evaluation, value float64) float64 {
+	if q.WorstCase && e.atMost != nil {
+		return max(value, e.atMost(q))
+	}
 	if q.WorstCase && e.truncated(q) {
 		return never
 	}
