@@ -83,7 +83,12 @@ func (r *run) describeLimit(g reports.Goal) string {
 	var who string
 	switch {
 	case total == 1:
-		verb := cmp.Or(map[result.Verdict]string{result.Pass: "meets", result.Fail: "misses"}[t.Verdict], "may miss")
+		verb := "may miss"
+		if passed == 1 {
+			verb = "meets"
+		} else if count[result.Fail] == 1 {
+			verb = "misses"
+		}
 		return fmt.Sprintf("%s %s its limit of %s%s", g.Title(), verb, g.Unit.Short(limit), suffix)
 	case passed == 0 && count[result.Inconclusive] > 0:
 		who = "No strategy clearly keeps"
