@@ -1,6 +1,7 @@
 package diff
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -77,7 +78,7 @@ func (v sides) caveats(chosen patch.Patch) (all result.Caveats) {
 	for _, price := range v.prices(chosen) {
 		all, everywhere = all.With(price.Caveat), append(everywhere, price.GivesUp)
 	}
-	all = all.With(v.lessForApplication(chosen)...).With(v.lostFailover())
+	all = all.With(v.lessForApplication(chosen)...).With(v.lostFailover()).With(v.fewerAcks(chosen)...)
 	for _, without := range withoutGuarantee {
 		g := without.Guarantee
 		var unknown []string
@@ -126,6 +127,21 @@ func (v sides) lostFailover() result.Caveat {
 	return result.Caveat{}
 }
 
+// fewerAcks returns a caveat for each workload whose writes are chosen to wait for fewer replicas.
+func (v sides) fewerAcks(chosen patch.Patch) (all []result.Caveat) {
+	for i := range v.after.Workloads {
+		is := &v.after.Workloads[i]
+		was, name := v.before.Workload(is.Name), cmp.Or(is.PartOf, is.Name)
+		isChosen := chosen.Touches(patch.Workload(name).Join("wait_replicas"))
+		if was != nil && isChosen && is.WaitReplicas < was.WaitReplicas {
+			clause := fmt.Sprintf("writes of %s wait for %s instead of %d",
+				name, text.Plural(is.WaitReplicas, "replica"), was.WaitReplicas)
+			all = append(all, priced(result.DataRisk, clause).Caveat)
+		}
+	}
+	return all
+}
+
 // lessForApplication returns a condition for each way in which a workload is chosen to get less from its keys, because
 // no run can check that the application could do with that.
 func (v sides) lessForApplication(chosen patch.Patch) (all []result.Caveat) {
@@ -145,7 +161,9 @@ func (v sides) lessForApplication(chosen patch.Patch) (all []result.Caveat) {
 		if is.Prefill != nil && *is.Prefill < was.PrefillRatio() {
 			share *= *is.Prefill / was.PrefillRatio()
 		}
-		if share < 1-rounding {
+		if share == 0 {
+			add("%s can do without its existing data", is.Name)
+		} else if share < 1-rounding {
 			add("%s can do with %s of its data", is.Name, text.Percent(share))
 		}
 		ttl, oldTTL := is.TTL.Mean().Seconds(), was.TTL.Mean().Seconds()
