@@ -102,6 +102,7 @@ func TestCapacityAnswer(t *testing.T) {
 	p99 := result.CapacityLimit{Kind: result.NormalRun, SLO: result.Condition{
 		Expr: "p99 < 2ms", Label: "P99 latency", Quantity: result.QuantityOf(metric.P99), Op: result.Less, Low: 2000,
 	}}
+	p99.Measured = &result.Threshold{Condition: p99.SLO, Verdict: result.Inconclusive, CI95: [2]result.Number{1e3, 3e3}}
 	unknown := result.Number(math.NaN())
 	c := &result.Capacity{Load: 2, Winner: "b", Strategies: []result.StrategyCapacity{
 		{Name: "a", Factor: [2]result.Number{0.65, 0.72}, Rate: [2]result.Number{117e3}, Certainty: result.Confirmed},
@@ -239,5 +240,18 @@ func TestSLONamesTheJobBehindAPeak(t *testing.T) {
 	got := sloLines(&result.Result{Strategies: []result.Strategy{{Name: "a", SLO: slo}}})[0].Text
 	if want := "The peak is the first second of each round of import"; !strings.Contains(got, want) {
 		t.Errorf("got %q, want %q", got, want)
+	}
+}
+
+// More seeds cannot rule out a later eviction.
+func TestUndecidedCapacityNamesItsRemedy(t *testing.T) {
+	evicts := result.Threshold{Verdict: result.Inconclusive, AtLeast: true, Condition: result.Condition{
+		Expr: "evicted_keys.needed == 0", Quantity: result.QuantityOf(metric.EvictedNeeded), Op: result.Equal,
+	}}
+	run := &result.Strategy{SLO: result.SLO{Verdict: result.Inconclusive, Thresholds: []result.Threshold{evicts}}}
+	limit := result.CapacityLimit{SLO: evicts.Condition, Measured: &evicts, Strategy: run}
+	got := describeUndecided(&result.StrategyCapacity{Name: "a", Limit: limit})
+	if strings.Contains(got, "seeds") || !strings.Contains(got, "volatile-*") {
+		t.Errorf("got %q, want a remedy other than seeds", got)
 	}
 }

@@ -383,6 +383,7 @@ func TestTitleFollowsTheSLO(t *testing.T) {
 	} {
 		checkTitle(t, findChart(t, ForResult(newResult(strategies...)), "p99"), want)
 	}
+	checkTitle(t, findChart(t, ForResult(newResult(backlogged)), "p99"), "P99 may miss its limit of 2 ms")
 }
 
 func TestTimelineNamesItsRun(t *testing.T) {

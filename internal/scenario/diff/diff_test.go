@@ -180,7 +180,9 @@ cluster.replicas = 1
 		`workload.a.wait_replicas = 1`:                           "",
 
 		`workload.c = { purpose = "lock", wait_replicas = 0 }`: "c is a lock, which needs " +
-			string(workloads.Durability),
+			string(workloads.Durability) + "; writes of c wait for 0 replicas instead of 1",
+		`workload.c.wait_replicas = 0`: "writes of c wait for 0 replicas instead of 1",
+		`workload.b.prefill = 0`:       "only if b can do without its existing data",
 	} {
 		s, err := scenario.Parse("f.toml", []byte(shared+strings.ReplaceAll(settings, "; ", "\n")), scenario.Options{})
 		if err != nil {
