@@ -241,6 +241,13 @@ func TestSLONamesTheJobBehindAPeak(t *testing.T) {
 	if want := "The peak is the first second of each round of import"; !strings.Contains(got, want) {
 		t.Errorf("got %q, want %q", got, want)
 	}
+	step := whole
+	step.Expr, step.AtPeak, step.Quantity.Window.To = "p99 from 0s to 1s < 1ms", true, 1e9
+	slo.Thresholds = append(slo.Thresholds, result.Threshold{Condition: step})
+	got = sloLines(&result.Result{Strategies: []result.Strategy{{Name: "a", SLO: slo}}})[0].Text
+	if want := "The peaks are the highest rate and the first second"; !strings.Contains(got, want) {
+		t.Errorf("got %q, want %q", got, want)
+	}
 }
 
 // More seeds cannot rule out a later eviction.

@@ -237,3 +237,21 @@ func TestConditionImplies(t *testing.T) {
 		}
 	}
 }
+
+// The expression of a peak can be stated as an objective, and then means the same.
+func TestPeakOutsideOutages(t *testing.T) {
+	whole, err := Parse("p99 outside outages < 5ms", "a", nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+	for want, window := range map[string]result.Window{
+		"p99 from 5s to 6s outside outages < 5ms":      {From: 5 * time.Second, To: 6 * time.Second},
+		"p99 when import starts outside outages < 5ms": {Job: "import"},
+	} {
+		peak := whole.ForPeak(window)
+		stated, err := Parse(want, "a", nil)
+		if err != nil || peak.Expr != want || !peak.Quantity.OutsideOutages || !stated.Quantity.Equal(peak.Quantity) {
+			t.Errorf("got %+v and %+v (error: %v), want %q", peak, stated, err, want)
+		}
+	}
+}
