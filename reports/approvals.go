@@ -13,6 +13,9 @@ import (
 // linesToCommit returns the approvals and the declarations that the later scenario lacks, ready to paste.
 // A warning gets its line only if warnings fail, or if the scenario has tried to accept it.
 func linesToCommit(c *result.Changes) (blocks []doc.Block) {
+	if c.FailuresSkipped { // A line would also accept what those tests have yet to show.
+		return []doc.Block{{Paragraph: doc.Line{Text: "A missed limit cannot be accepted. Meet it, or change it."}}}
+	}
 	var instructions []string
 	lines := map[string][]string{} // by instruction
 	add := func(instruction, code string) {

@@ -187,6 +187,11 @@ func inheritedVerdict(c *result.Changes) result.Verdict {
 // describeSuspicion describes the most serious regression that the seeds do not confirm, if any.
 func describeSuspicion(s *result.StrategyChanges) []string {
 	const mayBeChance = ", which may be chance (add seeds)"
+	for _, m := range s.Misses {
+		if m.IsSuspected {
+			return []string{m.Threshold.Expr + " is missed by more than before" + mayBeChance}
+		}
+	}
 	for _, m := range s.Metrics {
 		if m.Suspected && !m.Excused {
 			return []string{describeChange(&m) + mayBeChance}

@@ -97,7 +97,7 @@ func describeWarning(s *result.StrategyChanges, w result.ChangeWarning) string {
 	case result.StrategyRemoved:
 		return "the strategy " + w.Subject + " is no longer tested"
 	case result.ConstantsChanged:
-		return "other constants of the model can make the test easier: " + w.Replacement
+		return "the change alters constants of the model, which the check cannot judge: " + w.Replacement
 	case result.FewerSeeds:
 		return "the seeds drop " + fromTo + ", so a miss or a regression is more likely to go unnoticed"
 	case result.DurationChanged:

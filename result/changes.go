@@ -106,6 +106,8 @@ type Miss struct {
 	NeededS    float64    `json:"needed_duration_s,omitzero"` // see [SLO.NeededS]
 	// IsNew is false if the first version has the same miss on its own question, and the second is no worse.
 	IsNew bool `json:"new"`
+	// IsSuspected reports that a miss that is not new looks worse than before, but the seeds do not confirm it.
+	IsSuspected bool `json:"suspected,omitzero"`
 }
 
 // Status returns the status that m gives a comparison.
@@ -133,9 +135,10 @@ func (s *StrategyChanges) Fails() bool {
 		slices.ContainsFunc(s.Metrics, func(m MetricChange) bool { return m.Fails() })
 }
 
-// HasSuspicion reports whether a metric or a finding looks like a regression that the seeds do not confirm.
+// HasSuspicion reports whether a metric, a miss or a finding looks like a regression that the seeds do not confirm.
 func (s *StrategyChanges) HasSuspicion() bool {
 	return slices.ContainsFunc(s.Metrics, func(m MetricChange) bool { return m.Suspected && !m.Excused }) ||
+		slices.ContainsFunc(s.Misses, func(m Miss) bool { return m.IsSuspected }) ||
 		slices.ContainsFunc(s.NewFindings, s.MayBeHarmful)
 }
 

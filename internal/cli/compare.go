@@ -167,12 +167,11 @@ func (m *Main) compare(ctx context.Context, files []string, f *compareFlags) err
 	if err := changesAnswer.check(to); err != nil {
 		return m.fail(err)
 	}
+	// With a cache, adding seeds does not repeat the earlier ones. Without one, it only takes longer.
 	scratch, removeScratch, err := outdir.TempDir()
-	if err != nil {
-		return m.fail(err)
+	if err == nil {
+		defer removeScratch()
 	}
-	defer removeScratch()
-	// With a cache, adding seeds does not repeat the earlier ones.
 	cache, err := m.openCache(cmp.Or(f.cache, m.Env(cacheEnv), scratch))
 	if err != nil {
 		return m.fail(err)

@@ -324,24 +324,27 @@ func TestNewWorkloadNeedsOneLine(t *testing.T) {
 	compareTexts(t, result.StatusFailed, base, lines+base+edited(job, "4KB", "8KB"), "")
 }
 
-// A change that misses a limit gets its answer at once. The line that it is offered also covers what the skipped
-// tests find later.
+// A change that misses a limit gets its answer at once, and no line that would accept what the skipped tests find.
 func TestMissSkipsFailureTests(t *testing.T) {
 	tier.Slow(t)
 	dir := t.TempDir()
 	base := edited(crashing, "errors.rate < 30%", "cost < 1000", "event.crash", "#") + "prices.machine = '$100/month'\n"
 	before := write(t, dir, "base.toml", base) + " "
 	changed := edited(base, `primaries = 3, replicas = 1`, `primaries = 12, replicas = 0`)
-	c := wantChanges(t, result.StatusFailed, before+write(t, dir, "changed.toml", changed))
+	files := before + write(t, dir, "changed.toml", changed)
+	c := wantChanges(t, result.StatusFailed, files)
 	if !c.FailuresSkipped || len(c.Strategies[0].Recoveries) > 0 || c.Seeds != 1 {
 		t.Errorf("got %d seeds and the recoveries %+v", c.Seeds, c.Strategies[0].Recoveries)
 	}
-	lines := acceptLines(c)
-	contains(t, "the line", lines, `accept."set cluster" = "primaries = 12, replicas = 0; `)
+	if out := wantStatus(t, exitFailed, "compare "+files).out; strings.Contains(out, "accept.") {
+		t.Errorf("a line is offered:\n%s", out)
+	}
 
 	allowed := edited(changed, "cost < 1000", "cost < 2000")
 	c = wantChanges(t, result.StatusFailed, before+write(t, dir, "allowed.toml", allowed))
-	contains(t, "the line", acceptLines(c), "replicas = 0; no recovery from the loss of a primary, and ")
+	lines := acceptLines(c)
+	contains(t, "the line", lines,
+		`accept."set cluster" = "primaries = 12, replicas = 0; no recovery from the loss of a primary, and `)
 	c = wantChanges(t, result.StatusWarned, before+write(t, dir, "accepted.toml", lines+allowed))
 	if r := recoveryFrom(t, c, result.PrimaryLoss); !r.Accepted {
 		t.Errorf("got %+v, want an accepted outage", r)

@@ -81,10 +81,50 @@ node.costs.commands.eval = "20us"
 	}
 }
 
+// What the first seed shows must not be forgotten because a few more leave it unclear.
+func TestSuspicionGetsMoreSeeds(t *testing.T) {
+	tier.Slow(t)
+	// The script is called in 55% of the runs.
+	const script = `duration = "2s"
+cluster.primaries = 30
+slo = ["errors.rate < 1%"]
+node.costs.commands.eval = "20us"
+workload.app = { kind = "keys", keys = "k:%d", count = 1000, rate = "3k/s" }
+workload.script = { kind = "keys", keys = "s", rate = "0.4/s", mix.eval = 1 }
+`
+	const missed = `duration = "300ms"
+warmup = "200ms"
+slo = ["p99 < 300us"]
+node.costs.speed = 0.1
+workload.app = { kind = "keys", keys = "k:%d", count = 1000, rate = "24k/s" }
+`
+	for _, test := range []struct{ name, before, old, new string }{
+		{"finding in half of the seeds", script, "20us", "25ms"},
+		{"miss gets somewhat worse", missed, "24k/s", "30k/s"},
+	} {
+		suspected := 0
+		for seed := 1; seed < 200; seed += 40 {
+			dir := t.TempDir()
+			c := decode[result.Changes](t, call("compare", "--no-failures", "--format", "json", "--seed", fmt.Sprint(seed),
+				write(t, dir, "a.toml", test.before), write(t, dir, "b.toml", edited(test.before, test.old, test.new))))
+			if c.Seeds == 1 {
+				continue
+			}
+			suspected++
+			if c.Status() > result.StatusWarned {
+				t.Errorf("%s: seed %d is dismissed after %d seeds", test.name, seed, c.Seeds)
+			}
+		}
+		if suspected == 0 {
+			t.Errorf("%s: no first seed shows it", test.name)
+		}
+	}
+}
+
 // Added seeds only compare the versions. The SLO has the verdict that "simulate run" gives it.
 func TestAddedSeedsDoNotJudgeTheSLO(t *testing.T) {
 	limited := edited(lookups, "p99 < 50ms", "throughput > 3k/s")
-	for seed := 1; ; seed++ {
+	for seed := 1; seed < 30; seed++ {
 		before := fmt.Sprintf("seed = %d\n%s", seed, limited)
 		after := "network.latency = '200us'\n" + before
 		if call("run", write(t, t.TempDir(), "a.toml", after)).status != int(exitPassed) {
@@ -97,6 +137,7 @@ func TestAddedSeedsDoNotJudgeTheSLO(t *testing.T) {
 		compareTexts(t, result.StatusPassed, before, acceptLines(c)+after, "")
 		return
 	}
+	t.Fatal("no seed meets the SLO")
 }
 
 func TestConstantsApplyToBothVersions(t *testing.T) {

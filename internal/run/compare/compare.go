@@ -30,6 +30,9 @@ type Change struct {
 	Allowance, Gain float64
 }
 
+// LooksWorse reports whether the mean has become worse by more than the tolerance, whatever the verdict.
+func (c Change) LooksWorse() bool { return -c.Gain > c.Allowance }
+
 // Values compares a metric, given its value in each seed. The verdict is [result.IsUnknown] if either outcome has no
 // values, or any is NaN.
 func (m Method) Values(how metric.Comparison, higherIsBetter bool, before, after []float64) Change {

@@ -34,11 +34,11 @@ type change struct {
 // Thresholds that are missed cannot be approved.
 //
 // A change is accepted by its own line, or by a line for each of its causes. The lines that are offered are whichever
-// are fewer. If the next check may find further effects, they are those of the causes, which cover these too.
+// are fewer. If more seeds may confirm further effects, they are those of the causes, which cover these too.
 func decide(c *result.Changes) {
 	open := acceptByCauses(c, openChanges(c))
 	isSuspected := func(ch change) bool { return ch.isSuspected }
-	mayHaveMore := c.FailuresSkipped || slices.ContainsFunc(open, isSuspected)
+	mayHaveMore := slices.ContainsFunc(open, isSuspected)
 	var effects, causes []change // changes without a line, and those whose lines could accept them
 	for _, group := range byName(slices.DeleteFunc(open, isSuspected)) {
 		a := approval(c, group[0])
@@ -281,7 +281,8 @@ func findingChanges(s *result.StrategyChanges) (all []change) {
 		if !s.IsHarmful(d) && !s.MayBeHarmful(d) {
 			continue
 		}
-		ch := change{name: findingName(&d), size: findingSize(&d), isSuspected: d.IsSuspected}
+		ch := change{name: findingName(&d), size: findingSize(&d), isSuspected: d.IsSuspected,
+			effect: text.Clean(d.Message)}
 		ch.accept = func() {
 			s.NewFindings = slices.DeleteFunc(s.NewFindings, func(other result.Diagnostic) bool {
 				return other.Rule == d.Rule && slices.Equal(other.Subjects, d.Subjects)

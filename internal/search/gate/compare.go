@@ -151,11 +151,8 @@ func (k *comparer) compareSystems(s *result.StrategyChanges, own *result.Strateg
 	systems := *k
 	systems.Paired = k.Paired || r.outcome != nil // A retest has the later seeds.
 	s.Offered = [2]float64{s.Before.Offered, s.After.Offered}
-	s.NewFindings = systems.findingsWithout(s.After, s.Before)
-	for i := range s.NewFindings {
-		s.NewFindings[i].IsSuspected = systems.Paired && !systems.isMoreFrequent(&s.NewFindings[i], s.Before)
-	}
-	s.ResolvedFindings = systems.findingsWithout(s.Before, s.After)
+	s.NewFindings = systems.newFindings(s.Before, s.After)
+	s.ResolvedFindings = systems.findingsWithout(s.Before.Diagnostics, s.Before, s.After)
 	s.Metrics = systems.metrics(s.Before, s.After)
 	judgeTraffic(s, &own.Data)
 	dropRepeatedForecasts(s)
@@ -187,12 +184,30 @@ func followsLoad(old, cur *result.Strategy) bool {
 // servesAll reports whether s keeps up with an open-loop load. Failed operations are compared separately.
 func servesAll(s *result.Strategy) bool { return !s.Overloaded && !s.IsClosedLoop() }
 
-// findingsWithout returns the diagnostics of s that other lacks, apart from plain facts, symptoms and a forecast of
-// full memory that eviction will take care of. It omits a CPU imbalance or a suspected hot key unless the node is
-// busier in s than in other, because a share also rises when other traffic falls. If the seeds differ, a diagnostic
-// may be chance unless it is in every one of several runs.
-func (k *comparer) findingsWithout(s, other *result.Strategy) []result.Diagnostic {
-	return slices.DeleteFunc(slices.Clone(s.Diagnostics), func(d result.Diagnostic) bool {
+// newFindings returns the diagnostics that the earlier outcome lacks, or has in clearly fewer seeds.
+func (k *comparer) newFindings(before, after *result.Strategy) (all []result.Diagnostic) {
+	if !k.Paired {
+		return k.findingsWithout(after.Diagnostics, after, before)
+	}
+	candidates := after.Diagnostics
+	if k.areScenarios { // A saved result has no rare ones to compare with.
+		candidates = slices.Concat(candidates, after.RareDiagnostics)
+	}
+	for _, d := range k.findingsWithout(candidates, after, before) {
+		if change := k.frequency(&d, before); change.LooksWorse() {
+			d.IsSuspected = change.Verdict == result.IsUnclear
+			all = append(all, d)
+		}
+	}
+	return all
+}
+
+// findingsWithout returns those of some diagnostics of s that other lacks, apart from plain facts, symptoms and a
+// forecast of full memory that eviction will take care of. It omits a CPU imbalance or a suspected hot key unless the
+// node is busier in s than in other, because a share also rises when other traffic falls. If the seeds differ, a
+// diagnostic may be chance unless it is in every one of several runs.
+func (k *comparer) findingsWithout(some []result.Diagnostic, s, other *result.Strategy) []result.Diagnostic {
+	return slices.DeleteFunc(slices.Clone(some), func(d result.Diagnostic) bool {
 		isRelative := d.Rule == rule.CPUImbalance || d.Rule == rule.HotKey && d.Severity == result.Suspicious
 		node := d.Name(result.NodeRef)
 		willEvict := d.Rule == rule.OutOfMemory && d.Severity == result.Minor && onlyCachesGrow(&s.Data)
@@ -213,9 +228,10 @@ func indexOfProblem(all []result.Diagnostic, d *result.Diagnostic) int {
 	})
 }
 
-// isMoreFrequent reports whether the seeds show that d occurs more often than it did before, when it was too rare to
-// be reported.
-func (k *comparer) isMoreFrequent(d *result.Diagnostic, before *result.Strategy) bool {
+// frequency compares the share of the seeds that have d with its share before, when it was too rare to be reported.
+// It pairs the seeds by rank, so good and bad luck cancel out.
+func (k *comparer) frequency(d *result.Diagnostic, before *result.Strategy) compare.Change {
+	const tooRare = 0.2 // A smaller rise cannot be confirmed with the seeds that are added.
 	occurrences := func(seeds int) []float64 {
 		all := make([]float64, before.Seeds)
 		for i := range seeds {
@@ -227,7 +243,8 @@ func (k *comparer) isMoreFrequent(d *result.Diagnostic, before *result.Strategy)
 	if i := indexOfProblem(before.RareDiagnostics, d); i >= 0 {
 		earlier = before.RareDiagnostics[i].Seeds
 	}
-	return k.Values(metric.Comparison{}, false, occurrences(earlier), occurrences(d.Seeds)).Verdict == result.IsWorse
+	how := metric.Comparison{Scale: metric.Scale{MinAllowance: tooRare}}
+	return k.Values(how, false, occurrences(earlier), occurrences(d.Seeds))
 }
 
 // utilizationOf returns the utilization of the named node, or NaN if s has no such node.
@@ -256,8 +273,7 @@ func (k *comparer) metric(q result.Quantity, before, after []float64) result.Met
 	if info.HigherIsBetter {
 		c.Limit = result.Number(c.Before.Mean - change.Allowance)
 	}
-	isRegression := -change.Gain > change.Allowance
-	c.Suspected = c.Verdict == result.IsUnclear && isRegression
-	c.WithinTolerance = c.Verdict != result.IsWorse || !isRegression
+	c.Suspected = c.Verdict == result.IsUnclear && change.LooksWorse()
+	c.WithinTolerance = c.Verdict != result.IsWorse || !change.LooksWorse()
 	return c
 }

@@ -42,19 +42,29 @@ func (k *comparer) misses(was, is limits) (all []result.Miss) {
 	for _, t := range is.thresholds {
 		// Between saved results with other seeds, one unlucky run is enough to miss a default.
 		mayBeChance := !k.Paired && !k.areScenarios && t.IsDefault && (t.N < 2 || t.FailedSeeds < t.N)
-		isInherited := slices.ContainsFunc(was.thresholds, func(old result.Threshold) bool {
-			if old.AtPeak && t.AtPeak { // The peak may have moved.
-				old.Quantity.Window = t.Quantity.Window
+		var isInherited, isSuspected bool
+		for _, old := range was.thresholds {
+			if isInherited || !isSameMiss(old, &t) {
+				continue
 			}
-			isSameLimit := t.Implies(old.Condition) || old.Implies(t.Condition)
-			return isSameLimit && (old.Verdict == result.Fail || old.Verdict == t.Verdict) &&
-				!k.isFurther(t.Condition, valuesOf(was.outcome, &old), valuesOf(is.outcome, &t))
-		})
+			further := k.further(t.Condition, valuesOf(was.outcome, &old), valuesOf(is.outcome, &t))
+			isInherited, isSuspected = further != result.IsWorse, further == result.IsUnclear
+		}
 		if t.Verdict != result.Pass && (isInherited || !mayBeChance) {
-			all = append(all, result.Miss{Verdict: t.Verdict, Threshold: &t, IsNew: !isInherited})
+			all = append(all,
+				result.Miss{Verdict: t.Verdict, Threshold: &t, IsNew: !isInherited, IsSuspected: isSuspected})
 		}
 	}
 	return all
+}
+
+// isSameMiss reports whether old is a limit like t, and has failed or has the same verdict.
+func isSameMiss(old result.Threshold, t *result.Threshold) bool {
+	if old.AtPeak && t.AtPeak { // The peak may have moved.
+		old.Quantity.Window = t.Quantity.Window
+	}
+	isSameLimit := t.Implies(old.Condition) || old.Implies(t.Condition)
+	return isSameLimit && (old.Verdict == result.Fail || old.Verdict == t.Verdict)
 }
 
 // worseAllowedMiss warns if a new question makes a compared strategy miss the SLO by more, and expect allows the miss
@@ -97,13 +107,17 @@ func valuesOf(s *result.Strategy, t *result.Threshold) []float64 {
 	return t.Values
 }
 
-// isFurther reports whether the values have moved away from the limit of c by more than the tolerance.
-func (k *comparer) isFurther(c result.Condition, before, after []float64) bool {
+// further returns [result.IsWorse] if the values have moved away from the limit of c by more than the tolerance, or
+// [result.IsUnclear] if the seeds do not confirm that. Otherwise it returns [result.IsSame].
+func (k *comparer) further(c result.Condition, before, after []float64) result.Difference {
 	if len(before) != len(after) {
 		before, after = []float64{k.Mean(before).Mean}, []float64{k.Mean(after).Mean}
 	}
 	change := k.Values(c.Quantity.Metric.Info().Compare, c.Op.IsGreater(), before, after)
-	return (c.IsUpperBound() || c.Op.IsGreater()) && change.Verdict == result.IsWorse && -change.Gain > change.Allowance
+	if (c.IsUpperBound() || c.Op.IsGreater()) && change.LooksWorse() {
+		return change.Verdict
+	}
+	return result.IsSame
 }
 
 // loosened returns a warning if the strategy is now allowed to miss the SLO, and one for each other threshold that was
