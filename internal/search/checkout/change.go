@@ -84,20 +84,25 @@ func (c *Change) findEarlier(patterns []string) error {
 		}
 	}
 	// A scenario may have come from anywhere, because the same change can edit the patterns.
-	all, err := c.Base.glob(path.Join(c.Base.top, "**/*"+scenario.Extension))
-	if err != nil {
-		return err
+	extensions := map[string]bool{scenario.Extension: true}
+	for _, name := range c.files {
+		extensions[path.Ext(name)] = true
 	}
-	c.all = all
+	for name, e := range c.Base.tracked {
+		if !e.IsDir() && extensions[path.Ext(name)] {
+			c.all = append(c.all, path.Join(c.Base.top, name))
+		}
+	}
+	slices.Sort(c.all)
 	seen := map[string]bool{} // by the name from the top, because a file has several relative names
 	for _, name := range c.files {
 		seen[c.Head.fromTop(name)] = true
 	}
-	for _, name := range slices.Concat(c.earlier, all) {
+	for _, name := range slices.Concat(c.earlier, c.all) {
 		isNewLink := c.Head.firstLink(name) != "" && c.Base.firstLink(name) == ""
 		switch {
 		case seen[c.Base.fromTop(name)], c.Head.stat(name) == nil && !isNewLink:
-		case slices.Contains(c.earlier, name) || !c.Base.hasFilter(name):
+		case slices.Contains(c.earlier, name) || !c.Base.leadsToFilter(name):
 			c.vanished = append(c.vanished, name)
 		default:
 			c.filtered = append(c.filtered, name)

@@ -117,6 +117,13 @@ func TestPairs(t *testing.T) {
 			"ours/*.toml", files{"ours/a.toml": "ours/a.toml"}, nil},
 		{"reached by another name", files{"x/a.toml": carts}, files{"y": "-> x"}, "y/*.toml",
 			files{"y/a.toml": "x/a.toml"}, nil},
+		{"moved out of a hidden directory", files{".ci/a.toml": carts}, files{".ci": "", "a.toml": carts}, "*.toml",
+			files{"a.toml": ".ci/a.toml"}, nil},
+		{"hidden directory replaced by a link", files{".ci/a.toml": carts, "x/b.toml": carts},
+			files{".ci": "-> x", "x/a.toml": views}, "x/*.toml",
+			files{"x/a.toml": ".ci/a.toml", "x/b.toml": "x/b.toml"}, nil},
+		{"moved with another extension", files{"x/a.conf": carts}, files{"x": "", "a.conf": carts}, "a.conf",
+			files{"a.conf": "x/a.conf"}, nil},
 		{"hidden", files{"x/a.toml": carts}, files{".cache/b.toml": views}, "**/*.toml",
 			files{"x/a.toml": "x/a.toml"}, nil},
 	} {
@@ -187,6 +194,20 @@ func TestCheckOutput(t *testing.T) {
 		"lib/out": true, "lib/module": false, "lib/module/cache": false, "lib/MODULE/a/cache": false, ".": false,
 	} {
 		if err := head.CheckOutput(name); (err == nil) != want {
+			t.Errorf("%s: got the error %v, want it allowed: %v", name, err, want)
+		}
+	}
+}
+
+// The link stands in for a file system that gives a directory several names, as macOS does with accented letters.
+func TestCheckOutputUnderAnotherName(t *testing.T) {
+	r := newRepo(t, map[string]string{"a/cache/planted": "text", "a/module/.keep": "text"})
+	r.git("rm", "--cached", "a/module/.keep")
+	r.git("update-index", "--add", "--cacheinfo", "160000,"+strings.Repeat("1", 40)+",a/module")
+	r.check(os.Rename("a", "b"))
+	r.write(map[string]string{"a": "-> b"})
+	for name, want := range map[string]bool{"b/cache": false, "b/module/cache": false, "b/cache/new": true} {
+		if err := r.open().CheckOutput(name); (err == nil) != want {
 			t.Errorf("%s: got the error %v, want it allowed: %v", name, err, want)
 		}
 	}

@@ -3,6 +3,7 @@ package checkout
 import (
 	"errors"
 	"fmt"
+	"io"
 	"io/fs"
 	"os"
 	"path"
@@ -39,13 +40,37 @@ func (t *Tree) checkOut(name string) error {
 	return t.fail(err)
 }
 
-// hasFilter reports whether checking out a file, whose name is relative to t.Dir, could run a filter.
-func (t *Tree) hasFilter(name string) bool {
-	found, err := t.find(name)
-	if err != nil {
-		return false
+// lfsPointer is the start of what Git LFS commits in place of a file.
+const lfsPointer = "version https://git-lfs.github.com/spec/"
+
+// checkDownloaded returns an error if a file of a commit was checked out as a pointer. Git LFS reports success for
+// the files that it skips, and the .lfsconfig of a change can make it skip those of the base.
+func (t *Tree) checkDownloaded(name string) error {
+	if t.Commit == "" || t.isRecording(name) {
+		return nil
 	}
-	answer, err := t.git("check-attr", "--cached", "filter", "--", found.name)
+	file, err := os.Open(t.diskPath(name))
+	if err != nil {
+		return t.fail(err)
+	}
+	defer file.Close()
+	start, err := io.ReadAll(io.LimitReader(file, int64(len(lfsPointer))))
+	if string(start) == lfsPointer && t.hasFilter(name) {
+		err = fmt.Errorf("%s was not downloaded from Git LFS. Run git lfs install, and remove any setting that "+
+			"skips the file, such as lfs.fetchexclude", name)
+	}
+	return t.fail(err)
+}
+
+// leadsToFilter is like hasFilter for a name that is relative to t.Dir, and may have links.
+func (t *Tree) leadsToFilter(name string) bool {
+	found, err := t.find(name)
+	return err == nil && t.hasFilter(found.name)
+}
+
+// hasFilter reports whether checking out a file could run a filter.
+func (t *Tree) hasFilter(name string) bool {
+	answer, err := t.git("check-attr", "--cached", "filter", "--", name)
 	return t.fail(err) != nil || !strings.HasSuffix(answer, ": unspecified") && !strings.HasSuffix(answer, ": unset")
 }
 
@@ -177,7 +202,10 @@ func (t *Tree) prepare(file target, mustBeTracked bool) error {
 				"If they are yours, add them with git add", file.name)
 		}
 	}
-	return t.checkOut(file.name)
+	if err := t.checkOut(file.name); err != nil {
+		return err
+	}
+	return t.checkDownloaded(file.name)
 }
 
 // isRecording reports whether a file is the test's recording.
@@ -209,6 +237,14 @@ type namedFiles struct {
 
 // Open implements [fs.FS].
 func (f *namedFiles) Open(file string) (fs.File, error) {
+	opened, err := f.open(file)
+	if err != nil {
+		return nil, err
+	}
+	return watchedFile{opened, f.tree}, nil
+}
+
+func (f *namedFiles) open(file string) (fs.File, error) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	t, name := f.tree, f.name(file)
@@ -264,4 +300,39 @@ func (f *namedFiles) resolve(name string) (target, error) {
 		return target{}, err
 	}
 	return t.resolve(dir.name, filepath.ToSlash(below))
+}
+
+// A watchedFile records each error in reading a file as a failure of its tree.
+type watchedFile struct {
+	fs.File
+	tree *Tree
+}
+
+// Stat implements [fs.File].
+func (f watchedFile) Stat() (fs.FileInfo, error) {
+	info, err := f.File.Stat()
+	return info, f.watch(err)
+}
+
+// Read implements [io.Reader].
+func (f watchedFile) Read(p []byte) (int, error) {
+	n, err := f.File.Read(p)
+	return n, f.watch(err)
+}
+
+// ReadAt implements [io.ReaderAt].
+func (f watchedFile) ReadAt(p []byte, offset int64) (int, error) {
+	at, ok := f.File.(io.ReaderAt)
+	if !ok {
+		return 0, f.watch(errors.ErrUnsupported)
+	}
+	n, err := at.ReadAt(p, offset)
+	return n, f.watch(err)
+}
+
+func (f watchedFile) watch(err error) error {
+	if errors.Is(err, io.EOF) {
+		return err
+	}
+	return f.tree.fail(err)
 }

@@ -6,6 +6,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"os"
 	"os/exec"
 	"regexp"
@@ -34,7 +35,7 @@ var gitOptions = []string{
 // change what a path matches or a file holds. Git sets some of them for its hooks. The others must stay, because a
 // credential helper can read any name, such as GIT_PASSWORD.
 var misleadingVariable = regexp.MustCompile(`^GIT_(DIR|COMMON_DIR|(IMPLICIT_)?WORK_TREE|PREFIX|NAMESPACE|INDEX_FILE|` +
-	`(ALTERNATE_)?OBJECT_DIRECTOR(Y|IES)|GRAFT_FILE|SHALLOW_FILE|[A-Z]+_PATHSPECS|ATTR_SOURCE|CONFIG|` +
+	`(ALTERNATE_)?OBJECT_DIRECTOR(Y|IES)|SHALLOW_FILE|[A-Z]+_PATHSPECS|ATTR_SOURCE|CONFIG|` +
 	`LFS_SKIP_[A-Z_]+|REDIRECT_STD[A-Z]+)=`)
 
 // Messages of Git.
@@ -46,17 +47,17 @@ var (
 // newGit returns a git that works until ctx is done, with additional environment variables. Nothing else runs Git.
 func newGit(ctx context.Context, env ...string) git {
 	inherited := slices.DeleteFunc(os.Environ(), misleadingVariable.MatchString)
-	env = slices.Concat(inherited, env, []string{"GIT_TERMINAL_PROMPT=0", "LANGUAGE=C"})
+	env = slices.Concat(inherited, env, []string{"GIT_TERMINAL_PROMPT=0", "GIT_GRAFT_FILE=", "LANGUAGE=C"})
 	return func(args ...string) (string, error) {
-		var out, messages bytes.Buffer
+		var messages bytes.Buffer
 		cmd := exec.CommandContext(ctx, "git", slices.Concat(gitOptions, args)...)
-		cmd.Env, cmd.Stdout, cmd.Stderr = env, &out, &messages
-		err := subprocess.Run(cmd)
+		cmd.Env, cmd.Stderr = env, &messages
+		out, err := wholeOutput(ctx, cmd)
 		if m := ambiguousRef.FindStringSubmatch(messages.String()); m != nil {
 			return "", errAmbiguous(m[1])
 		}
 		if err == nil {
-			return strings.TrimSuffix(out.String(), "\n"), nil
+			return strings.TrimSuffix(string(out), "\n"), nil
 		}
 		if m := gitProblem.FindStringSubmatch(messages.String()); m != nil {
 			return "", fmt.Errorf("git: %s", m[1])
@@ -67,6 +68,26 @@ func newGit(ctx context.Context, env ...string) git {
 		first, _, _ := strings.Cut(strings.TrimSpace(messages.String()), "\n")
 		return "", fmt.Errorf("git: %s", cmp.Or(first, err.Error()))
 	}
+}
+
+// wholeOutput runs cmd, and reads its standard output to the end unless ctx is done first. [subprocess.Run] alone
+// would stop reading soon after cmd ends, and a listing that is cut short makes files look new.
+func wholeOutput(ctx context.Context, cmd *exec.Cmd) ([]byte, error) {
+	r, w, err := os.Pipe()
+	if err != nil {
+		return nil, err
+	}
+	defer r.Close()
+	stop := context.AfterFunc(ctx, func() { r.Close() })
+	defer stop()
+	cmd.Stdout = w
+	ended := make(chan error, 1)
+	go func() {
+		defer w.Close()
+		ended <- subprocess.Run(cmd)
+	}()
+	out, err := io.ReadAll(r)
+	return out, cmp.Or(<-ended, err)
 }
 
 func errAmbiguous(name string) error {
@@ -90,7 +111,8 @@ func (git git) withRequiredFilters() (git, error) {
 }
 
 // mergeBase returns the hash of the last commit that HEAD shares with revision, or that of revision if their
-// histories are unrelated. It fetches what the repository lacks from origin.
+// histories are unrelated. It fetches what the repository lacks from origin. It returns an error if there are several
+// such commits, because any one of them may lack a scenario that another has.
 func (git git) mergeBase(revision string) (string, error) {
 	commit, err := git.findCommit(revision)
 	if err != nil {
@@ -98,13 +120,20 @@ func (git git) mergeBase(revision string) (string, error) {
 	}
 	const depth = "500"
 	for isDeepened := false; ; isDeepened = true {
-		shared, err := git("merge-base", commit, "HEAD")
-		if !errors.Is(err, errNone) {
-			return shared, err
+		list, err := git("merge-base", "--all", commit, "HEAD")
+		if err != nil && !errors.Is(err, errNone) {
+			return "", err
 		}
-		isShallow, err := git.isShallow()
-		if err != nil || !isShallow {
-			return commit, err
+		shared := strings.Fields(list)
+		isCut, err := git.isHistoryCut(commit, shared)
+		switch {
+		case err != nil:
+			return "", err
+		case !isCut && len(shared) > 1:
+			return "", fmt.Errorf("this branch and %s have %d merge bases, so it is unclear what the branch changes. "+
+				"Merge %[1]s into the branch, or rebase it", revision, len(shared))
+		case !isCut:
+			return cmp.Or(list, commit), nil
 		}
 		isParent, err := git.isParent(commit)
 		if err != nil || isParent {
@@ -118,6 +147,22 @@ func (git git) mergeBase(revision string) (string, error) {
 			return "", fmt.Errorf("%s, because fetching it failed: %w", unknown, err)
 		}
 	}
+}
+
+// isHistoryCut reports whether a shallow clone may hide a commit that HEAD shares with commit, and that is not an
+// ancestor of the shared commits that it shows.
+func (git git) isHistoryCut(commit string, shared []string) (bool, error) {
+	if slices.Contains(shared, commit) {
+		return false, nil
+	}
+	isShallow, err := git.isShallow()
+	if err != nil || !isShallow {
+		return false, err
+	}
+	// The oldest commits of a shallow clone seem to have no parents.
+	oldest, err := git(slices.Concat([]string{"rev-list", "--max-parents=0", commit, "HEAD", "--not"}, shared,
+		[]string{"--"})...)
+	return oldest != "", err
 }
 
 // findCommit returns the hash of revision, which it fetches from origin if necessary.

@@ -1,8 +1,12 @@
 package checkout
 
 import (
+	"io"
+	"io/fs"
 	"os"
+	"os/exec"
 	"path/filepath"
+	"runtime"
 	"strings"
 	"testing"
 
@@ -87,10 +91,114 @@ func TestUnreadableBaseIsAnError(t *testing.T) {
 	}
 }
 
+// A test may need any file of the base.
+func TestBaseOfTestMustBeWhole(t *testing.T) {
+	r := newRepo(t, map[string]string{"a.toml": carts, "fixture": "text", ".gitattributes": "fixture filter=lfs"})
+	r.git("config", "filter.lfs.smudge", "false")
+	head := r.open()
+	head.AddTest("traffic.csv")
+	if _, err := head.Base(t.Context(), "main", t.TempDir()); err == nil {
+		t.Error("got no error")
+	}
+}
+
+// Both branches have merged an older one that lacks the scenario. A clone of depth 3 shows only that shared commit.
+func TestSeveralMergeBasesAreAnError(t *testing.T) {
+	r := newRepo(t, map[string]string{"notes": "start"})
+	r.git("checkout", "-b", "docs")
+	r.commit(map[string]string{"docs": "text"})
+	r.git("checkout", "main")
+	r.commit(map[string]string{"a.toml": carts})
+	r.git("branch", "--force", "change")
+	r.git("merge", "docs")
+	r.git("checkout", "change")
+	for _, text := range []string{"1", "2", "3"} {
+		r.commit(map[string]string{"a.toml": views, "notes": text})
+	}
+	r.git("merge", "docs")
+	for _, depth := range []string{"--no-single-branch", "--depth=3"} {
+		t.Run(depth, func(t *testing.T) {
+			r := repo{t}
+			r.clone(depth, "--no-single-branch")
+			if v, err := r.before("origin/main"); err == nil || !strings.Contains(err.Error(), "Merge origin/main") {
+				t.Errorf("got %+v and the error %v, want the advice to merge", v, err)
+			}
+			r.git("merge", "--strategy=ours", "origin/main")
+			r.wantBefore("origin/main", carts)
+		})
+	}
+}
+
+func TestShallowCloneWithEnoughHistoryNeedsNoOrigin(t *testing.T) {
+	r := newRepo(t, map[string]string{"a.toml": views})
+	r.git("checkout", "main")
+	r.commit(map[string]string{"a.toml": carts})
+	r.git("branch", "--force", "change")
+	r.commit(map[string]string{"notes": "main moves on"})
+	r.git("checkout", "change")
+	r.commit(map[string]string{"a.toml": views})
+	r.clone("--depth=2", "--no-single-branch")
+	r.git("remote", "set-url", "origin", "file:///gone")
+	r.wantBefore("origin/main", carts)
+}
+
+const pointer = "version https://git-lfs.github.com/spec/v1\noid sha256:4d7a\nsize 12345\n"
+
+// Git LFS reports success if it is told to skip a file, which the .lfsconfig of a change can do.
+func TestPointerInBaseIsAnError(t *testing.T) {
+	for _, file := range []string{"a.toml", "m"} {
+		base := map[string]string{"a.toml": calibrated("m"), "m": latency, ".gitattributes": file + " filter=lfs"}
+		base[file] = pointer
+		r := newRepo(t, base)
+		r.commit(map[string]string{"a.toml": views, ".gitattributes": ""})
+		if v, err := r.before("main"); err == nil || !strings.Contains(err.Error(), "Git LFS") {
+			t.Errorf("%s: got %+v and the error %v, want one about Git LFS", file, v, err)
+		}
+	}
+}
+
+// Closing the file stands in for a failing disk.
+func TestReadErrorInBaseIsAnError(t *testing.T) {
+	r := newRepo(t, map[string]string{"a.toml": carts, "m": latency})
+	for name, read := range map[string]func(fs.File) error{
+		"Stat":   func(f fs.File) error { _, err := f.Stat(); return err },
+		"Read":   func(f fs.File) error { _, err := io.ReadAll(f); return err },
+		"ReadAt": func(f fs.File) error { _, err := f.(io.ReaderAt).ReadAt(make([]byte, 1), 0); return err },
+	} {
+		head := r.open()
+		base, err := head.Base(t.Context(), "main", t.TempDir())
+		r.check(err)
+		change, err := Find(head, base, []string{"a.toml"})
+		r.check(err)
+		file, err := (&namedFiles{tree: base, dir: ".", opened: map[string]string{}}).Open("m")
+		r.check(err)
+		r.check(read(file))
+		_, _, err = change.Load(scenario.Options{})
+		r.check(err)
+		r.check(file.Close())
+		readErr := read(file)
+		if _, _, err := change.Load(scenario.Options{}); err == nil {
+			t.Errorf("%s: the base counts as read after the error %v", name, readErr)
+		}
+	}
+}
+
+// On a starved machine, Git may have ended long before its output is read.
+func TestLateOutputOfGitIsRead(t *testing.T) {
+	if _, err := exec.LookPath("git"); err != nil || runtime.GOOS == "windows" {
+		t.Skip("needs Git and Unix")
+	}
+	got, err := newGit(t.Context())("-c", "alias.late=!(sleep 1.5; echo listing) & true", "late")
+	if got != "listing" || err != nil {
+		t.Errorf("got %q and the error %v, want the whole output", got, err)
+	}
+}
+
 // If these were errors, no change could repair the scenario.
 func TestInvalidBaseIsNoError(t *testing.T) {
 	for _, base := range []map[string]string{
 		{"a.toml": calibrated("missing")}, {"a.toml": calibrated("dir"), "dir/m": latency}, {"a.toml/b": "text"},
+		{"a.toml": pointer}, // No filter would ever replace it.
 	} {
 		r := newRepo(t, base)
 		r.commit(map[string]string{"a.toml": carts})
@@ -121,6 +229,16 @@ func TestEnvironmentDoesNotChangeBase(t *testing.T) {
 			repo{t}.wantBefore("main", carts)
 		})
 	}
+}
+
+func TestGraftsDoNotChangeBase(t *testing.T) {
+	r := newRepo(t, map[string]string{"a.toml": carts})
+	r.commit(map[string]string{"a.toml": views})
+	hashes, err := newGit(t.Context())("rev-parse", "main", "change")
+	r.check(err)
+	main, change, _ := strings.Cut(hashes, "\n")
+	r.write(map[string]string{".git/info/grafts": main + " " + change + "\n" + change + "\n"})
+	r.wantBefore("main", carts)
 }
 
 func TestEnvironmentStillConfiguresGit(t *testing.T) {

@@ -251,14 +251,31 @@ func (t *Tree) checkUntracked(name string) error {
 	if !t.contains(name) {
 		return nil
 	}
-	dir := strings.ToLower(t.fromTop(name)) // Some file systems ignore case.
-	for tracked, e := range t.tracked {
-		tracked = strings.ToLower(tracked)
-		if dir == tracked || e.isSubmodule() && strings.HasPrefix(dir, tracked+"/") {
-			return fmt.Errorf("the repository has files in %s. Remove them from Git, or choose another directory", name)
-		}
+	dir := t.fromTop(name)
+	isTracked := t.tracks(dir, func(*entry) bool { return true })
+	for ; !isTracked && dir != "."; dir = path.Dir(dir) {
+		isTracked = t.tracks(dir, (*entry).isSubmodule)
+	}
+	if isTracked {
+		return fmt.Errorf("the repository has files in %s. Remove them from Git, or choose another directory", name)
 	}
 	return nil
+}
+
+// tracks reports whether a directory, named from the top-level one, is an entry of the index for which match is true.
+// Some file systems ignore case, or how an accented letter is encoded.
+func (t *Tree) tracks(dir string, match func(*entry) bool) bool {
+	info, _ := t.lstat(dir) // A missing file is the same as no other.
+	isSameDir := func(name string) bool {
+		other, _ := t.lstat(name)
+		return os.SameFile(info, other)
+	}
+	for name, e := range t.tracked {
+		if match(e) && (strings.EqualFold(name, dir) || e.IsDir() && isSameDir(name)) {
+			return true
+		}
+	}
+	return false
 }
 
 // contains reports whether a name is in the tree, unless links lead elsewhere.
