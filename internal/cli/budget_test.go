@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"os"
+	"strings"
 	"testing"
 
 	"hotslot/internal/run/experiment"
@@ -22,10 +23,10 @@ func TestMaxTimeCoversLoading(t *testing.T) {
 	if _, err := os.Stat(endless); err != nil {
 		t.Skip(err)
 	}
-	for _, command := range []string{"run", "check", "advise", "capacity", "review"} {
+	for _, command := range []string{"run", "check", "advise", "capacity", "review", "compare hot-counter"} {
 		t.Run(command, func(t *testing.T) {
 			t.Parallel()
-			got := call(command, endless, "--max-time", "10ms")
+			got := call(append(strings.Fields(command), endless, "--max-time", "10ms")...)
 			if got.status != int(exitInterrupted) {
 				t.Errorf("got %+v, want status %d", got, exitInterrupted)
 			}

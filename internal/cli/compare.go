@@ -243,7 +243,11 @@ func (m *Main) loadSides(ctx context.Context, files []string, f *compareFlags) (
 	for i, file := range files {
 		sides[i].name = file
 		if !isScenarioArg(file) {
-			if sides[i].result, err = readResult(file); err != nil {
+			sides[i].result, err = await(ctx, loadingGrace, func() (*result.Result, error) { return readResult(file) })
+			if err != nil && ctx.Err() != nil {
+				return sides, exitInterrupted
+			}
+			if err != nil {
 				return sides, m.fail(err)
 			}
 			if slices.ContainsFunc(sides[i].result.Scenario.Settings, isMeasuredCPU) {
