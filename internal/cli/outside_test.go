@@ -5,6 +5,7 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 
@@ -81,21 +82,33 @@ func TestTitleIsNoQuickAction(t *testing.T) {
 
 func TestServerIsLeftUnchanged(t *testing.T) {
 	realserver.Each(t, func(t *testing.T, p realserver.Program) {
-		server, dir := p.Start(t), t.TempDir()
-		server.Text("SET a 1 EX 1000")
-		server.Text("RPUSH b 1 2")
-		changes := regexp.MustCompile(`rdb_changes_since_last_save:\d+`)
-		state := func() string {
-			return changes.FindString(server.Text("INFO persistence")) + server.Text("CONFIG GET *")
-		}
-		before, url := state(), "redis://127.0.0.1:"+server.Port
-		for _, args := range [][]string{
-			{"import", url, "--interval", "100ms", "--monitor", "100ms"},
-			{"record", filepath.Join(dir, "traffic.csv"), url, "--", p.CLI, "-p", server.Port, "GET", "a"},
-		} {
-			if got := call(args...); got.status != 0 || state() != before {
-				t.Errorf("%s failed or changed the server: %+v", args[0], got)
-			}
-		}
+		t.Run("standalone", func(t *testing.T) { wantUnchanged(t, p, p.Start(t)) })
+		t.Run("cluster", func(t *testing.T) { wantUnchanged(t, p, p.StartCluster(t)...) })
 	})
+}
+
+// wantUnchanged runs import and record on the first node, and checks the state of all.
+func wantUnchanged(t *testing.T, p realserver.Program, nodes ...*realserver.Server) {
+	first := nodes[0]
+	first.Text("SET b 1 EX 1000") // Both keys are in the lower half of the slots.
+	first.Text("RPUSH c 1 2")
+	first.Text(fmt.Sprintf("WAIT %d 10000", len(nodes)/3))
+	// These match the writes, the keys, and the roles and slots of a cluster.
+	stable := regexp.MustCompile(`rdb_changes_since_last_save:\d+|db0:keys=\d+,expires=\d+|myself,\w+|connected \d.*`)
+	state := func() (all []string) {
+		for _, n := range nodes {
+			all = append(all, stable.FindAllString(n.Text("INFO")+n.Text("CLUSTER NODES"), -1)...)
+			all = append(all, n.Text("CONFIG GET *"), n.Text("ACL LIST"))
+		}
+		return all
+	}
+	before, url := state(), "redis://127.0.0.1:"+first.Port
+	for _, args := range [][]string{
+		{"import", url, "--interval", "100ms", "--monitor", "100ms"},
+		{"record", filepath.Join(t.TempDir(), "traffic.csv"), url, "--", p.CLI, "-p", first.Port, "GET", "b"},
+	} {
+		if got := call(args...); got.status != 0 || !slices.Equal(state(), before) {
+			t.Errorf("%s failed or changed the server: %+v", args[0], got)
+		}
+	}
 }
