@@ -72,7 +72,16 @@ runs:
         path: ${{ runner.temp }}/simulate
         key: hotslot-${{ runner.os }}-${{ runner.arch }}-${{ steps.source.outputs.hash }}
 
-    - if: inputs.binary == '' && steps.cache.outputs.cache-hit != 'true'
+    # setup-go would replace the Go of the test and of all later steps. The job's own can download a newer toolchain.
+    - name: Look for Go
+      id: go
+      if: inputs.binary == '' && steps.cache.outputs.cache-hit != 'true'
+      shell: bash
+      run: |
+        GOTOOLCHAIN=auto go list -C "$GITHUB_ACTION_PATH" -buildvcs=false ./cmd/simulate ||
+          echo missing=true >>"$GITHUB_OUTPUT"
+
+    - if: steps.go.outputs.missing == 'true'
       uses: actions/setup-go@v6
       with:
         go-version-file: ${{ github.action_path }}/go.mod
@@ -81,7 +90,7 @@ runs:
     - name: Build simulate
       if: inputs.binary == '' && steps.cache.outputs.cache-hit != 'true'
       shell: bash
-      run: go build -C "$GITHUB_ACTION_PATH" -buildvcs=false -o "$RUNNER_TEMP/simulate" ./cmd/simulate
+      run: GOTOOLCHAIN=auto go build -C "$GITHUB_ACTION_PATH" -buildvcs=false -o "$RUNNER_TEMP/simulate" ./cmd/simulate
 
     # Save it now, because the scenarios may fail the job.
     - if: inputs.binary == '' && steps.cache.outputs.cache-hit != 'true'

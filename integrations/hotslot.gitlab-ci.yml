@@ -92,8 +92,15 @@ hotslot:
         args+=(--server "${HOTSLOT_SERVER:-redis://localhost:6379}" --recording "${HOTSLOT_RECORDING:-traffic.csv}")
         args+=(-- bash -eo pipefail -c "$HOTSLOT_TEST_COMMAND")
       fi
-      # Only merged results and merge trains have the first variable. It is the commit that GitLab has merged into.
-      base=${CI_MERGE_REQUEST_TARGET_BRANCH_SHA:-${CI_MERGE_REQUEST_DIFF_BASE_SHA:-none}}
+      if [[ -n $CI_MERGE_REQUEST_TARGET_BRANCH_SHA ]]; then # Merged results and merge trains have merged into this.
+        base=$CI_MERGE_REQUEST_TARGET_BRANCH_SHA
+      elif [[ -n $CI_PROJECT_ID && $CI_PROJECT_ID == "$CI_MERGE_REQUEST_PROJECT_ID" ]]; then
+        # GitLab's diff base is only one of the merge bases, so the check gets the branch, and fetches it anew.
+        base=origin/$CI_MERGE_REQUEST_TARGET_BRANCH_NAME
+        git update-ref -d "refs/remotes/$base"
+      else # In a fork's own pipeline, origin is the fork.
+        base=${CI_MERGE_REQUEST_DIFF_BASE_SHA:-none}
+      fi
       .hotslot/bin/simulate compare --base "${HOTSLOT_BASE:-$base}" --out hotslot-reports \
         --max-regression "${HOTSLOT_MAX_REGRESSION:-5%}" --fail-on-warnings="${HOTSLOT_FAIL_ON_WARNINGS:-false}" \
         --max-time "${HOTSLOT_MAX_TIME:-30m}" ${HOTSLOT_MAX_MEMORY:+"--max-memory=$HOTSLOT_MAX_MEMORY"} "${args[@]}"

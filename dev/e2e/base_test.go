@@ -66,17 +66,21 @@ func TestBase(t *testing.T) {
 		})
 	}
 
-	for name, tt := range map[string]struct{ checkout, target, want string }{
-		"merged results": {"merge", hash("new"), "new"},
-		"merge train":    {"train", hash("new"), "new"},
-		"merge request":  {"head", "", "old"},
+	for name, tt := range map[string]struct{ checkout, target, project, diffBase, want string }{
+		"merged results": {"merge", hash("new"), "3", "old", "new"},
+		"merge train":    {"train", hash("new"), "3", "old", "new"},
+		// GitLab names one merge base even if there are several, so the check must look for itself.
+		"merge request":      {"head", "", "3", "start", "old"},
+		"pipeline in a fork": {"head", "", "4", "start", "start"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			dir := clone(tt.checkout)
+			mustShell(t, dir, "git update-ref refs/remotes/origin/main HEAD") // from an earlier job
 			script := newGitLab(t).jobs["hotslot"].Script
 			mustShell(t, dir, `mkdir -p .hotslot/bin; ln -s "$BINARY" .hotslot/bin`, "BINARY="+binary)
-			_, log := shell(t, dir, strings.Join(script, "\n"), "HOTSLOT_SCENARIOS=*.toml",
-				"CI_MERGE_REQUEST_DIFF_BASE_SHA="+hash("old"), "CI_MERGE_REQUEST_TARGET_BRANCH_SHA="+tt.target)
+			_, log := shell(t, dir, strings.Join(script, "\n"), "HOTSLOT_SCENARIOS=*.toml", "CI_PROJECT_ID="+tt.project,
+				"CI_MERGE_REQUEST_PROJECT_ID=3", "CI_MERGE_REQUEST_TARGET_BRANCH_NAME=main",
+				"CI_MERGE_REQUEST_DIFF_BASE_SHA="+hash(tt.diffBase), "CI_MERGE_REQUEST_TARGET_BRANCH_SHA="+tt.target)
 			wantBase(t, filepath.Join(dir, "hotslot-reports"), tt.want, log)
 		})
 	}

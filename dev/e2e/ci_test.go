@@ -58,6 +58,8 @@ type runner struct {
 	token          string // the value of github.token
 	merge, base    string // github.sha and the base in the event; empty if they do not matter
 
+	hasReplacedGo bool // setup-go has run, which selects the Go of all later steps
+
 	// The outcome of the latest action.
 	status       int
 	log, summary string // summary is the path of the job summary
@@ -118,6 +120,8 @@ func (r *runner) use(t *testing.T, path string, inputs map[string]string) {
 				if cp -p "$CACHE/$KEY" "$FILES"; then echo cache-hit=true >>"$GITHUB_OUTPUT"; fi`, files...)
 		case "actions/cache/save":
 			mustShell(t, r.dir, `cp -p "$FILES" "$CACHE/$KEY"`, files...)
+		case "actions/setup-go":
+			r.hasReplacedGo = true
 		case "":
 			status, log := shell(t, r.dir, s.Run, env...)
 			r.status, r.log = cmp.Or(r.status, status), r.log+log

@@ -10,6 +10,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 
@@ -110,6 +111,7 @@ func (s gitServer) gitLabRecipe(t *testing.T, version string) []string {
 	var pipeline struct {
 		Variables map[string]string
 		Include   []struct{ Project, Ref, File string }
+		Workflow  struct{ Rules []struct{ If, When string } }
 	}
 	if err := yaml.Unmarshal([]byte(pin(t, recipes(t, "GitLab CI")[0], version)), &pipeline); err != nil {
 		t.Fatal(err)
@@ -117,6 +119,11 @@ func (s gitServer) gitLabRecipe(t *testing.T, version string) []string {
 	got := pipeline.Include[0]
 	if got.Project != "acme/hotslot" || got.Ref != version || got.File != "integrations/hotslot.gitlab-ci.yml" {
 		t.Errorf("the recipe includes %+v", got)
+	}
+	// Without these rules, the project's own jobs stay out of the pipeline that decides on a merge.
+	rules := pipeline.Workflow.Rules
+	if len(rules) == 0 || !strings.Contains(rules[0].If, "merge_request_event") || rules[len(rules)-1].If != "" {
+		t.Errorf("the recipe has the workflow rules %+v, want merge request pipelines in addition to others", rules)
 	}
 	env := []string{"CI_SERVER_URL=" + s.url, "CI_JOB_TOKEN=" + jobToken, "CI_PROJECT_PATH=acme/shop"}
 	for name, value := range pipeline.Variables {
@@ -160,7 +167,9 @@ func TestPinSelectsProgram(t *testing.T) {
 		},
 		"other": func(t *testing.T, version, cache string) string {
 			steps := recipes(t, "Other CI systems")
-			_, log := shell(t, t.TempDir(), `sh -c "$STEPS"`,
+			dir := t.TempDir()
+			mustShell(t, dir, `git clone -q "$SOURCE" .`, "SOURCE="+source)
+			_, log := shell(t, dir, `sh -c "$STEPS"`,
 				append(server.otherCIVariables(t, cache), "STEPS="+pin(t, steps[0], version)+steps[1])...)
 			return log
 		},
@@ -176,6 +185,22 @@ func TestPinSelectsProgram(t *testing.T) {
 				}
 			}
 		})
+	}
+}
+
+// The application's test may need another version of Go than hotslot does.
+func TestActionKeepsGoOfJob(t *testing.T) {
+	server, broken := newGitServer(t), t.TempDir()
+	server.addStub(t, "main")
+	mustShell(t, broken, "ln -s $(type -P false) go")
+	for path, want := range map[string]bool{os.Getenv("PATH"): false, broken + ":" + os.Getenv("PATH"): true} {
+		t.Setenv("PATH", path)
+		r := newRunner(t, t.TempDir(), newGitHub(t))
+		r.source = filepath.Join(server.dir, "acme/hotslot.git")
+		r.use(t, ".", map[string]string{"scenarios": "a.toml"})
+		if r.hasReplacedGo != want {
+			t.Errorf("with PATH=%s, setup-go has run: %v, want %v\n%s", path, r.hasReplacedGo, want, r.log)
+		}
 	}
 }
 
@@ -196,34 +221,50 @@ func (s gitServer) otherCIVariables(t *testing.T, home string) []string {
 		"HOME="+home, "TMPDIR="+t.TempDir(), "HOTSLOT_URL="+s.cloneURL("acme/hotslot"))
 }
 
-// TestOtherCISystem builds the committed source, and checks a shallow clone whose base needs credentials.
+// TestOtherCISystem builds the committed source, and checks a shallow clone whose base needs credentials. The
+// workspace is reused, so its origin/main is old. The change has planted a link to a secret where reports might go.
 func TestOtherCISystem(t *testing.T) {
 	server, dir, steps := newGitServer(t), t.TempDir(), recipes(t, "Other CI systems")
-	env := server.otherCIVariables(t, t.TempDir())
+	temp := t.TempDir()
+	env := append(server.otherCIVariables(t, t.TempDir()), "TMPDIR="+temp)
 	mustShell(t, dir, pin(t, steps[0], server.addSource(t)), env...)
-
-	server.commit(t, "acme/shop", map[string]string{"capacity.toml": sessions})
-	mustShell(t, server.dir, "git -C acme/shop.git checkout -qb change")
-	changed := strings.Replace(sessions, changes[1].old, changes[1].new, 1)
-	server.commit(t, "acme/shop", map[string]string{"capacity.toml": changed})
-	mustShell(t, dir, `git clone -q --depth 1 "$URL" .; git remote set-url origin "$BARE_URL"`,
-		"URL="+server.cloneURL("acme/shop"), "BARE_URL="+server.url+"/acme/shop.git")
-	check := func(wantStatus int, wantSummary string, credentials ...string) {
-		t.Helper()
-		if status, log := shell(t, dir, steps[1], append(credentials, env...)...); status != wantStatus {
-			t.Errorf("exit status %d, want %d:\n%s", status, wantStatus, log)
-		}
-		wantMatch(t, filepath.Join(dir, "out/summary.md"), wantSummary)
-		wantMatch(t, filepath.Join(dir, "out/junit.xml"), "<failure")
+	if left, _ := os.ReadDir(temp); len(left) > 0 {
+		t.Errorf("the installation has left %v behind", left)
 	}
-	check(2, "^## Failed: the base commit could not be found")
+
+	changed := map[string]string{"capacity.toml": strings.Replace(sessions, changes[1].old, changes[1].new, 1)}
+	server.commit(t, "acme/shop", changed)
+	mustShell(t, dir, `git clone -q --depth 1 "$URL" .`, "URL="+server.cloneURL("acme/shop"))
+	server.commit(t, "acme/shop", map[string]string{"capacity.toml": sessions})
+	mustShell(t, server.dir, `cd acme/shop.git; git checkout -qb change
+		for name in out reports; do mkdir $name; ln -s ../.git/config $name/summary.md; done`)
+	server.commit(t, "acme/shop", changed)
+	mustShell(t, dir, `git fetch -q origin change; git checkout -q FETCH_HEAD; git remote set-url origin "$BARE_URL"`,
+		"BARE_URL="+server.url+"/acme/shop.git")
+
+	// The recipe has a comment where a job posts the files.
+	post := regexp.MustCompile(`(?m)^# Post (\S+) and collect (\S+) here.*`)
+	script := post.ReplaceAllString(steps[1], `cp $1 $2 "$$POSTED" || true`)
+	check := func(credentials ...string) (status int, log, posted string) {
+		posted = t.TempDir()
+		status, log = shell(t, dir, script, slices.Concat(credentials, env, []string{"POSTED=" + posted})...)
+		wantNoSecrets(t, posted)
+		return status, log, posted
+	}
+	if status, log, _ := check(); status == 0 {
+		t.Errorf("the check passes without credentials:\n%s", log)
+	}
 
 	// Jenkins passes credentials this way.
 	askpass := filepath.Join(t.TempDir(), "askpass")
-	script := "#!/bin/sh\ncase $1 in Username*) echo $GIT_USERNAME ;; *) echo $GIT_PASSWORD ;; esac\n"
-	if err := os.WriteFile(askpass, []byte(script), 0o755); err != nil {
+	helper := "#!/bin/sh\ncase $1 in Username*) echo $GIT_USERNAME ;; *) echo $GIT_PASSWORD ;; esac\n"
+	if err := os.WriteFile(askpass, []byte(helper), 0o755); err != nil {
 		t.Fatal(err)
 	}
-	check(changes[1].status, changes[1].summary,
-		"GIT_ASKPASS="+askpass, "GIT_USERNAME="+jobUser, "GIT_PASSWORD="+jobToken)
+	status, log, posted := check("GIT_ASKPASS="+askpass, "GIT_USERNAME="+jobUser, "GIT_PASSWORD="+jobToken)
+	if status != changes[1].status {
+		t.Errorf("exit status %d, want %d:\n%s", status, changes[1].status, log)
+	}
+	wantMatch(t, filepath.Join(posted, "summary.md"), changes[1].summary)
+	wantMatch(t, filepath.Join(posted, "junit.xml"), "<failure")
 }
