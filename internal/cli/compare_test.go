@@ -238,7 +238,7 @@ func TestCompareWarnings(t *testing.T) {
 func TestCompareRegressions(t *testing.T) {
 	c := compareBackend(t, result.StatusFailed, "rl:%d", "{rl}:%d")
 	wantSetting(t, c, "workload.limits.keys", `"rl:%d"`, `"{rl}:%d"`)
-	contains(t, "a hash tag", acceptLines(c), `accept."set workload.limits.keys" = "{rl}:%d; `)
+	contains(t, "a hash tag", acceptLines(c), `accept."set workload.limits.keys" = "{rl}:%d; the hash tag {rl} puts`)
 	if !slices.ContainsFunc(c.Strategies[0].NewFindings, func(d result.Diagnostic) bool {
 		return d.Name(result.TagRef) == "rl" && d.Name(result.SlotRef) == "slot 785" && c.Strategies[0].IsHarmful(d)
 	}) {
