@@ -281,7 +281,7 @@ var (
 	StaleAgeMax = define(Info{
 		Name: "stale.age.max", Label: "age of the stalest read",
 		Topic: AboutStaleness, Selectors: byWorkload, Unit: Micros, Span: Counted,
-		Description:  "age of the oldest stale value read from a local cache",
+		Description:  "age of the oldest stale value that was read, from a cache or from a node",
 		NeedsAllKeys: true,
 	})
 	LostWrites = define(Info{

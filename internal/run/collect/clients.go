@@ -183,6 +183,16 @@ func (cs *clientStats) staleReads(name string) (count, age float64) {
 	return float64(n), micros(atNodes) + float64(1e6*g.StaleSeconds)
 }
 
+// stalestRead returns the highest age of the values that [clientStats.staleReads] counts, in microseconds.
+func (cs *clientStats) stalestRead(name string) float64 {
+	first, end := cs.loadsOf(name)
+	age := cs.of(name).StaleMax
+	for _, c := range cs.cl.History.StaleWindows.In(cs.window)[first:end] {
+		age = max(age, c.StaleMax)
+	}
+	return micros(age)
+}
+
 func (cs *clientStats) utilization() float64 { return cs.cl.Client.Processors.Utilization() }
 
 func (cs *clientStats) poolWaitRatio() float64 {

@@ -208,7 +208,7 @@ var evaluations = map[metric.ID]evaluation{
 		},
 		denominator: staleReads,
 	},
-	metric.StaleAgeMax: {value: func(q *query) float64 { return micros(q.ops.StaleMax) }},
+	metric.StaleAgeMax: {value: func(q *query) float64 { return q.clients.stalestRead(q.Selector["workload"]) }},
 	metric.LostWrites:  {value: func(q *query) float64 { return float64(q.cl.LostWrites()) }},
 	metric.LostKeys:    {value: func(q *query) float64 { return float64(q.cl.LostKeys()) }},
 	metric.CounterLost: {value: func(q *query) float64 {
