@@ -76,7 +76,7 @@ func (v sides) prices(chosen patch.Patch) (all []Price) {
 		}
 		was, is := row.Position(v.before.Value(row.Path)), row.Position(v.after.Value(row.Path))
 		if is > was {
-			all = append(all, row.Higher)
+			all = append(all, row.Higher.At(v.after.Value(row.Path)))
 		} else if is < was {
 			price := row.Lower.At(v.after.Value(row.Path))
 			if row.lowestSafe != nil && is < row.Position(row.lowestSafe) {
@@ -93,13 +93,19 @@ type Price struct {
 	result.Caveat
 	GivesUp workloads.Guarantee // for all workloads; may be empty
 
-	withDuration string // a format that replaces the text if the new value is a duration; may be empty
+	withAmount string // a format that replaces the text if the new value is a duration or a size; may be empty
 }
 
 // At returns the price of a change to the given value.
 func (p Price) At(value any) Price {
-	if d, ok := value.(time.Duration); ok && p.withDuration != "" {
-		p.Text = fmt.Sprintf(p.withDuration, text.Seconds(d.Seconds()))
+	if p.withAmount == "" {
+		return p
+	}
+	switch value := value.(type) {
+	case time.Duration:
+		p.Text = fmt.Sprintf(p.withAmount, text.Seconds(value.Seconds()))
+	case patch.Bytes:
+		p.Text = fmt.Sprintf(p.withAmount, text.Bytes.Short(float64(value)))
 	}
 	return p
 }
@@ -112,9 +118,9 @@ func tradeOff(clause string) Price   { return priced(result.SideEffect, clause) 
 func caveat(clause string) Price     { return priced(result.Conditional, clause) }
 func lastResort(clause string) Price { return priced(result.LastResort, clause) }
 
-// timed returns a caveat that states the new duration of its setting, once that is known.
-func timed(clause, withDuration string) Price {
-	return Price{Caveat: caveat(clause).Caveat, withDuration: withDuration}
+// quantified returns a caveat that states the new value of its setting, once that is known.
+func quantified(clause, withAmount string) Price {
+	return Price{Caveat: caveat(clause).Caveat, withAmount: withAmount}
 }
 
 // losingWrites returns the price of a change that gives up durability.
@@ -135,7 +141,7 @@ const (
 
 // Prices that several settings share.
 var (
-	failsSooner   = timed("a brief stall now fails commands", "a stall of over %s can now fail commands")
+	failsSooner   = quantified("a brief stall now fails commands", "a stall of over %s can now fail commands")
 	waitsLonger   = caveat("hides slow replies and dead nodes for longer")
 	waitsForPool  = tradeOff("commands wait for a connection when a node is slow")
 	givesUpSooner = caveat("commands fail after fewer attempts")
@@ -143,7 +149,7 @@ var (
 	noticesLater  = tradeOff("clients notice a failover or a new replica later")
 	detectsLater  = tradeOff("a real failure takes longer to detect")
 	freesLater    = tradeOff("the memory is released a little later")
-	detectsSooner = timed("a stall longer than the failure timeout causes a false failover",
+	detectsSooner = quantified("a stall longer than the failure timeout causes a false failover",
 		"a stall of over %s causes a false failover")
 )
 
@@ -262,7 +268,7 @@ var Adjustables = []Adjustable{
 		Higher: losingWrites("a primary that is cut off accepts writes for longer")},
 	{Path: "node.repl_backlog_size", Values: []any{256 * mebibyte, 1024 * mebibyte},
 		Lower:  tradeOff("a replica needs a full resync after a shorter break"),
-		Higher: caveat("needs that much spare memory")},
+		Higher: quantified("needs memory for a larger backlog", "needs %s of memory per node for the backlog")},
 	{Path: "node.repl_timeout", Values: []any{time.Minute, 10 * time.Minute},
 		Higher: tradeOff("a dead replication link takes longer to detect")},
 	{Path: "node.repl_diskless_sync"},

@@ -193,3 +193,27 @@ cluster.replicas = 1
 		}
 	}
 }
+
+func TestPricesStateTheirAmount(t *testing.T) {
+	const shared = `workload.a = { kind = "keys", keys = "k:%d", count = 99, rate = "9/s" }
+origin = { concurrency = 5, ttl = "10m" }
+cluster.replicas = 1
+[strategy.baseline]
+[strategy.changed]
+`
+	for settings, want := range map[string]string{
+		`node.repl_backlog_size = "128MB"`: "needs 128 MB of memory per node for the backlog",
+		`origin.ttl = "20m"`:               "only if values from the database may be 20 minutes old",
+		`origin.ttl = "0s"`:                "only if values from the database may never expire",
+		`origin.ttl = "1m"`:                "",
+		`origin.jitter = 0.2`:              "",
+	} {
+		s, err := scenario.Parse("f.toml", []byte(shared+settings), scenario.Options{})
+		if err != nil {
+			t.Fatal(err)
+		}
+		if got := strings.Join(Between(&s.Strategies[0], &s.Strategies[1]).Caveats.Catches(), "; "); got != want {
+			t.Errorf("%s: got %q, want %q", settings, got, want)
+		}
+	}
+}

@@ -78,7 +78,8 @@ func (v sides) caveats(chosen patch.Patch) (all result.Caveats) {
 	for _, price := range v.prices(chosen) {
 		all, everywhere = all.With(price.Caveat), append(everywhere, price.GivesUp)
 	}
-	all = all.With(v.lessForApplication(chosen)...).With(v.lostFailover()).With(v.fewerAcks(chosen)...)
+	all = all.With(v.lessForApplication(chosen)...).With(v.lostFailover(), v.olderValues())
+	all = all.With(v.fewerAcks(chosen)...)
 	for _, without := range withoutGuarantee {
 		g := without.Guarantee
 		var unknown []string
@@ -107,6 +108,21 @@ func (v sides) caveats(chosen patch.Patch) (all result.Caveats) {
 		all = all.With(result.Caveat{Kind: without.Kind, Text: "only if " + subject + " " + predicate})
 	}
 	return all
+}
+
+// olderValues returns the condition of a longer TTL for what clients load from the database, or the zero Caveat. The
+// database never changes in a run, so no run counts these values as stale.
+func (v sides) olderValues() result.Caveat {
+	const subject = "only if values from the database may "
+	was, is := v.before.Origin.TTL.Mean().Seconds(), v.after.Origin.TTL.Mean().Seconds()
+	switch {
+	case !v.before.Origin.Enabled() || !v.after.Origin.Enabled() || was == 0:
+	case is == 0:
+		return caveat(subject + "never expire").Caveat
+	case is > (1+rounding)*was:
+		return caveat(subject + "be " + text.Seconds(is) + " old").Caveat
+	}
+	return result.Caveat{}
 }
 
 // lostFailover returns the caveat of a change that leaves a primary without a replica that could outlive it, or the

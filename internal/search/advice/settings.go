@@ -162,7 +162,7 @@ func (v variation) price() diff.Price {
 	case v.row == nil:
 		return diff.Price{}
 	case v.isHigher:
-		return v.row.Higher
+		return v.row.Higher.At(v.values[0])
 	}
 	return v.row.Lower.At(v.values[0])
 }
