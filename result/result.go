@@ -248,7 +248,8 @@ type Strategy struct {
 	OtherQuestion []TradeOff `json:"other_question,omitempty" seeds:"first"`
 	Caveats       Caveats    `json:"caveats,omitempty" seeds:"first"`
 	// Improves reports whether the strategy meets an SLO that the baseline does not, is clearly closer
-	// to it or, if both meet it, has a clearly better indicator or headroom that the baseline lacks.
+	// to it or, if both meet it, has a clearly better indicator or headroom that the baseline lacks. It is false
+	// for a strategy that gives up a guarantee that the purpose of a workload needs.
 	Improves bool `json:"improves,omitzero"`
 	// AsksForLess names the workloads in an option of an [Advice] that leave out work which, according to a
 	// caveat, they do not need.

@@ -86,6 +86,7 @@ const (
 	ByHeadroom    Term = "headroom"    // see [Strategy.LacksHeadroom]
 	ByDataRisk    Term = "data-risk"   // it does not put data at risk
 	ByCost        Term = "cost"
+	ByMachines    Term = "machines"  // takes the place of ByCost if larger machines beat more of them
 	ByCondition   Term = "condition" // see [Strategy.HasCatch]
 	ByMargin      Term = "margin"    // to the nearest limit, and then to the next
 	ByName        Term = "name"      // nothing else tells them apart, so it is a tie

@@ -34,13 +34,13 @@ func wantAssertionsPass(t *testing.T, s *scenario.Scenario) {
 	}
 }
 
-// Without prices, the number of machines decides, and then whether they are larger than the baseline's.
+// Without prices, the number of machines decides, and one with twice the baseline's memory counts as two.
 func TestCostOfHardware(t *testing.T) {
 	s, err := scenario.Read("testdata/smaller-nodes.toml", scenario.Options{})
 	if err != nil {
 		t.Fatal(err)
 	}
-	want := []string{"baseline", "six-small", "six-larger", "eight-large"}
+	want := []string{"baseline", "six-small", "eight-large", "six-larger"}
 	if got := run(t, s, Options{}).Order; !slices.Equal(got, want) {
 		t.Errorf("got %q, want %q", got, want)
 	}

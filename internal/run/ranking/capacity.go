@@ -12,7 +12,7 @@ import (
 // takes the place of the verdict. If c varies a setting, all strategies handle the same load, and their price decides.
 func ChooseCapacity(c *result.Capacity) {
 	all := slices.DeleteFunc(slices.Clone(c.Strategies), func(s result.StrategyCapacity) bool {
-		return s.Certainty != result.Confirmed || s.NoLoadPasses() || len(s.OtherQuestion) > 0
+		return s.Certainty != result.Confirmed || s.NoLoadPasses() || !canWin(s.OtherQuestion, s.Caveats)
 	})
 	c.Winner, c.Decision = "", nil
 	if len(all) == 0 {
@@ -36,6 +36,9 @@ func ChooseCapacity(c *result.Capacity) {
 	c.Winner = all[0].Name
 	if len(all) > 1 {
 		_, by := keyOf(all[0]).compare(keyOf(all[1]))
+		if by == result.ByCost {
+			by = costTerm(all[0].Footprint, all[1].Footprint, baseline.Footprint)
+		}
 		c.Decision = &result.Decision{RunnerUp: all[1].Name, Term: by}
 	}
 }

@@ -73,12 +73,20 @@ func Objective(t *result.Threshold, before, after *result.Strategy) result.Diffe
 		return result.IsBetter
 	case now == nil, now.AtLeast, t.Quantity.IsLatency() && failsMore(t, before, after):
 		return result.IsUnknown
+	case hidesBacklog(after) && (t.Quantity.IsLatency() || t.Caps(metric.Overloaded)):
+		return result.IsUnknown
 	case t.Caps(metric.Overloaded): // It has no magnitude of its own.
 		return Difference(metric.Overloaded, false, []float64{Excess(before, t) - 1}, []float64{Excess(after, now) - 1})
 	case t.AtLeast && now.Verdict == result.Pass:
 		return result.IsBetter
 	}
 	return Difference(t.Quantity.Metric, t.Op.IsGreater(), t.Values, now.Values)
+}
+
+// hidesBacklog reports whether s is overloaded behind a write buffer, where neither its latency nor its throughput
+// shows by how much.
+func hidesBacklog(s *result.Strategy) bool {
+	return s.Overloaded && s.Cost.Buffered > 0 && !s.Latency.Rising
 }
 
 // failsMore reports whether so many more operations fail that they could explain a gain in t, a limit on latency,

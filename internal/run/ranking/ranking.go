@@ -61,7 +61,13 @@ func NewBaseline(base *result.Strategy, others ...*result.Strategy) *Baseline {
 func (b *Baseline) Assess(s *result.Strategy) {
 	s.Indicator = result.Number(Measure(s, b.Indicator.Metric))
 	s.TradeOffs = comparison{s, b.strategy}.tradeOffs()
-	s.Improves = !s.IsRefuted() && len(s.OtherQuestion) == 0 && b.Improves(s, b.strategy)
+	s.Improves = canWin(s.OtherQuestion, s.Caveats) && b.Improves(s, b.strategy)
+}
+
+// canWin reports whether a strategy can be the answer. It cannot if it answers another question, contradicts the
+// purpose of a workload, or has failed a retest.
+func canWin(otherQuestion []result.TradeOff, c result.Caveats) bool {
+	return len(otherQuestion) == 0 && !c.Has(result.BreaksPurpose, result.FailedRetest)
 }
 
 // A key holds the terms by which a strategy is sorted, from the most important to the least.
@@ -128,8 +134,19 @@ func (b *Baseline) Decide(sorted []*result.Strategy) *result.Decision {
 		by = result.ByName
 	case by == result.ByVerdict && sorted[1].SLO.Verdict == result.Inconclusive:
 		by = result.ByCertainty
+	case by == result.ByCost:
+		by = costTerm(sorted[0].Footprint(), sorted[1].Footprint(), b.strategy.Footprint())
 	}
 	return &result.Decision{RunnerUp: sorted[1].Name, Term: by}
+}
+
+// costTerm returns the term for a winner whose cost precedes that of the runner-up. If it needs larger machines and
+// the runner-up more of them, the order is only a convention, because larger machines may have no price.
+func costTerm(winner, runnerUp, baseline result.Footprint) result.Term {
+	if moreHardware(winner.Hardware, baseline.Hardware) != nil && runnerUp.Machines > winner.Machines {
+		return result.ByMachines
+	}
+	return result.ByCost
 }
 
 // IsSolution reports whether an assessed strategy leaves nothing to improve but its price and its margin.
@@ -191,7 +208,8 @@ func (b *Baseline) margin(s *result.Strategy) (steps []float64) {
 type Price struct {
 	RisksData bool
 	// Cost is in steps of 2% of the baseline's price, because the cost of traffic between zones varies from run to
-	// run. Without prices, each machine is a step. Larger machines add half a step.
+	// run. Without prices, each machine is a step, and one with more memory counts as that many times more. Larger
+	// machines add half a step.
 	Cost     float64
 	HasCatch bool // see [result.Strategy.HasCatch]
 }
@@ -237,10 +255,18 @@ func priceOf(is, was result.Footprint, caveats result.Caveats) Price {
 		// If only the strategy has no price, assume that its machines cost as much as the baseline's.
 		unpriced := p.Cost / float64(max(1, was.Machines))
 		p.Cost = math.Round(stepsPerPrice * cmp.Or(is.PricePerMonth/was.PricePerMonth, unpriced))
+	} else if factor := memoryOf(is) / memoryOf(was); factor > 1 {
+		// With the same memory in total, fewer machines are cheaper.
+		p.Cost = max(p.Cost, math.Round(p.Cost*factor)-1)
 	}
 	needsLargerMachines := moreHardware(is.Hardware, was.Hardware) != nil || is.IOThreads > was.IOThreads ||
 		is.Processes > was.Processes
 	return p.With(caveats, needsLargerMachines)
+}
+
+// memoryOf returns the memory that each node may use, in bytes. It is infinite if there is no limit.
+func memoryOf(f result.Footprint) float64 {
+	return cmp.Or(f.Hardware["node.memory_limit"], f.Hardware["node.maxmemory"], math.Inf(1))
 }
 
 // TrueFirst is a comparison function that sorts true before false.

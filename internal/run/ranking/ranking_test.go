@@ -223,6 +223,65 @@ func TestCapacityCountsLargerMachines(t *testing.T) {
 	}
 }
 
+func TestCapacityRespectsThePurpose(t *testing.T) {
+	c := &result.Capacity{Strategies: []result.StrategyCapacity{
+		{Name: "baseline", IsBaseline: true, Certainty: result.Confirmed},
+		{Name: "split", Certainty: result.Confirmed, Factor: [2]result.Number{2},
+			Caveats: result.Caveats{{Kind: result.BreaksPurpose, Text: "a clause"}}},
+	}}
+	ChooseCapacity(c)
+	if c.Winner != "" {
+		t.Errorf("got %s, want no winner", c.Winner)
+	}
+}
+
+// Three machines with more memory cost less than six, until they have more memory in total.
+func TestMemoryIsNotFree(t *testing.T) {
+	has := func(h result.Hardware) change { return func(s *result.Strategy) { s.Hardware = h } }
+	checkOrder(t,
+		healthy("baseline", uses(9)),
+		healthy("twice the memory", has(result.Hardware{"node.maxmemory": 16e9})),
+		healthy("twice the machines", costs(6, 0)),
+		healthy("three times the memory", has(result.Hardware{"node.maxmemory": 24e9})),
+		healthy("no limit", has(nil)),
+	)
+}
+
+// A faster CPU has no price, so nothing shows that more machines cost more.
+func TestDecisionAgainstUnpricedHardware(t *testing.T) {
+	speed := func(x float64) change { return func(s *result.Strategy) { s.Hardware["node.costs.speed"] = x } }
+	r := &result.Result{Strategies: []result.Strategy{
+		healthy("baseline", uses(9), speed(1), costs(3, 900)),
+		healthy("six", speed(1), costs(6, 1800)),
+		healthy("fast", speed(2), costs(3, 900)),
+	}}
+	Order(r)
+	if *r.Decision != (result.Decision{RunnerUp: "six", Term: "machines"}) {
+		t.Errorf("got %+v, want a decision by the number of machines", r.Decision)
+	}
+}
+
+// Callers do not wait for a write buffer, so their latency says nothing about its overload.
+func TestOverloadedBufferIsNoProgress(t *testing.T) {
+	overloaded := func(s *result.Strategy) {
+		limited(metric.Overloaded, true, 1)(s)
+		t := &s.SLO.Thresholds[len(s.SLO.Thresholds)-1]
+		t.Op, t.Low, t.Limit = result.Equal, 0, 0
+		s.Overloaded = true
+	}
+	base := healthy("baseline", uses(500), overloaded)
+	base.Throughput, base.Latency.Rising = result.One(60_000), true
+	s := healthy("buffer", uses(0.01), overloaded)
+	s.Cost.Buffered = 1e6
+	if NewBaseline(&base).Improves(&s, &base) {
+		t.Error("a buffer that is overloaded too improves on the baseline")
+	}
+	s.Latency.Rising = true // What remains is another overload, which the run measures.
+	if !NewBaseline(&base).Improves(&s, &base) {
+		t.Error("a buffer that relieves the callers does not improve on the baseline")
+	}
+}
+
 // If the baseline meets the SLO, a strategy must improve its indicator to come first.
 func TestOrderWithoutAMiss(t *testing.T) {
 	checkOrder(t, healthy("baseline", hot), healthy("more machines", costs(6, 0)), healthy("useless", hot))
@@ -268,6 +327,8 @@ func TestImproves(t *testing.T) {
 		{healthy("", uses(1.01)), healthy("meets the SLO", uses(0.99)), true},
 		{healthy("", uses(13)), healthy("is refuted", caveat(result.FailedRetest)), false},
 		{healthy("", uses(13)), healthy("asks another question", hasLessLoad), false},
+		{healthy("", uses(13)), healthy("breaks a purpose", caveat(result.BreaksPurpose)), false},
+		{healthy("", uses(13)), healthy("is a last resort", caveat(result.LastResort)), true},
 		{healthy("", uses(10)), healthy("gains 21%", uses(7.9)), true},
 		{healthy("", uses(10)), healthy("gains 19%", uses(8.1)), false},
 		{healthy("", uses(10, 20, 40)), healthy("gains in every seed", uses(7, 14, 28)), true},
