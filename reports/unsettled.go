@@ -35,6 +35,9 @@ func describeUnsettled(u *result.Unsettled) string {
 		return fmt.Sprintf(`the write buffers start empty, and take %s to fill. `+remedy,
 			text.Seconds(u.UntilS), u.Warmup().Seconds())
 	case result.QueuesFill:
+		if u.IsEndless {
+			return "jobs arrive faster than their consumers can work, so the backlog would be longer in a longer run"
+		}
 		return fmt.Sprintf(`the job queues start empty, and their backlog takes about %s to build up. `+
 			`Set warmup and duration to "%gs"`, text.Seconds(u.UntilS), u.Warmup().Seconds())
 	case result.LatencyShifts:

@@ -13,6 +13,7 @@ func TestUnsettledLines(t *testing.T) {
 			`set warmup = "5s".`: {Effect: result.CPUShifts, UntilS: 2.2, Early: 0.8, Late: 0.4},
 
 		"take 10 s to fill":       {Effect: result.BuffersFill, UntilS: 10},
+		"longer in a longer run.": {Effect: result.QueuesFill, UntilS: 1500, IsEndless: true},
 		"too large to start full": {Effect: result.CachesTooLarge},
 	} {
 		lines := caveats(&result.Result{Strategies: []result.Strategy{{Name: "a", Unsettled: &u}}})

@@ -17,6 +17,8 @@ type Unsettled struct {
 	Late  float64 `json:"late"`
 	// Intended reports whether the scenario states its start, which then counts like any other part of the run.
 	Intended bool `json:"intended,omitzero"`
+	// IsEndless reports, for [QueuesFill], that jobs arrive faster than the consumers work, so no warm-up would do.
+	IsEndless bool `json:"endless,omitzero"`
 }
 
 // Warmup returns a warm-up that is likely to be long enough: twice the time observed, in whole seconds.

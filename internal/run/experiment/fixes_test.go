@@ -234,3 +234,15 @@ func TestDefaultDurationSkipsRoundInWarmup(t *testing.T) {
 		t.Errorf("got a duration of %v s, want a little over 30", got)
 	}
 }
+
+// No warm-up is long enough for a queue that gets more jobs than its consumers can take.
+func TestOverloadedQueueNeverSettles(t *testing.T) {
+	const text = `duration = "2s"
+workload.jobs = { kind = "queue", keys = "jobs", rate = "%d/s", consumers = 3000, processing_time = "30s" }`
+	for rate, want := range map[int]bool{95: false, 200: true} {
+		u := run(t, parse(t, fmt.Sprintf(text, rate)), Options{}).Strategies[0].Unsettled
+		if u == nil || u.Effect != result.QueuesFill || u.IsEndless != want {
+			t.Errorf("%d jobs per second: got %+v, want IsEndless = %t", rate, u, want)
+		}
+	}
+}

@@ -143,6 +143,7 @@ func (p *runSpec) checkBacklogs(ctx context.Context, seed uint64) (*result.Unset
 		if d := w.QueueFillTime(); d > max(s.Warmup, length) && 10*w.ProcessingTime.Mean() > length {
 			s.Warmup, u = d, &result.Unsettled{Effect: result.QueuesFill, UntilS: d.Seconds()}
 			s.Duration = d
+			u.IsEndless = w.InitialRate()*w.ProcessingTime.Mean().Seconds() >= float64(w.Consumers)
 		}
 	}
 	if u == nil || s.Client.ColdStart { // A cold start asks for empty buffers and queues.
