@@ -366,6 +366,10 @@ func TestTitleFollowsTheSLO(t *testing.T) {
 	unclear := limited(newStrategy("unclear", 180e3, 2e3), result.Inconclusive)
 	refuted := cache
 	refuted.Caveats = result.Caveats{{Kind: result.FailedRetest}}
+	lossy := func(s result.Strategy) result.Strategy {
+		s.SLO.Verdict = result.Fail
+		return s
+	}
 	backlogged := cache
 	backlogged.Overloaded, backlogged.SLO.Verdict = true, result.Fail
 	for want, strategies := range map[string][]result.Strategy{
@@ -378,6 +382,8 @@ func TestTitleFollowsTheSLO(t *testing.T) {
 		"P99 meets its limit of 2 ms":              {quick},
 		"P99 misses its limit of 2 ms":             {slow},
 		"P99 may miss its limit of 2 ms":           {unclear},
+
+		"Every strategy keeps P99 under 2 ms, but none meets the SLO": {lossy(quick), lossy(cache)},
 
 		"1 of 2 strategies keeps P99 under 2 ms (successful operations only)": {slow, failing(cache)},
 	} {
@@ -398,6 +404,9 @@ func TestTimelineNamesItsRun(t *testing.T) {
 	c := findChart(t, charts, "p99")
 	checkLabelCount(t, c, "the first of 3 runs, with seed 7", 1)
 	findLabel(t, c, "limit missed in 2 of 3 runs")
+	if want := "Durations in the text are means"; !strings.Contains(c.notes, want) {
+		t.Errorf("got %q, want %q in it", c.notes, want)
+	}
 	c = findChart(t, charts, "throughput")
 	findLabel(t, c, "this run: 3 s")
 	findLabel(t, c, "no recovery in 1 of 3 runs")
@@ -409,4 +418,29 @@ func TestHarmlessSaturationIsNotMarked(t *testing.T) {
 	s.Series.P99[50], s.Series.Saturation[50] = 20e3, 25e3
 	c := findChart(t, ForResult(newResult(limited(s, result.Pass))), "p99")
 	findLabel(t, c, "saturated for up to 25 ms")
+}
+
+// The bar of a saturation is as long as its label says, even if the latency is harmless for a part of it.
+func TestSaturationIsMarkedInFull(t *testing.T) {
+	line := timeline{saturation: []float64{0, 3e5, 3e5, 3e5, 0, 2e5, 2e5}, p99: []float64{1, 9, 1, 9, 1, 1, 1}}
+	if got, want := line.harmfulSaturations(1e3, 5), []float64{0, 3e5, 3e5, 3e5, 0, 0, 0}; !slices.Equal(got, want) {
+		t.Errorf("got %v, want %v", got, want)
+	}
+}
+
+func TestCaptionNamesEachPeak(t *testing.T) {
+	atPeak := func(name string, window result.Window) result.Strategy {
+		s := limited(newStrategy(name, 180e3, 300), result.Pass)
+		s.Control = &result.Control{Marks: []result.Mark{{Name: "move", Seconds: 2}}}
+		s.SLO.Thresholds[0].AtPeak, s.SLO.Thresholds[0].Quantity.Window = true, window
+		return s
+	}
+	job, step := result.Window{Job: "import"}, result.Window{From: time.Second, To: 2 * time.Second}
+	const want = "the shaded time or, where there is none, the first second of each round of import"
+	for _, windows := range [][2]result.Window{{job, step}, {step, job}} {
+		c := findChart(t, ForResult(newResult(atPeak("a", windows[0]), atPeak("b", windows[1]))), "p99")
+		if !strings.Contains(c.notes, want) {
+			t.Errorf("got %q, want %q in it", c.notes, want)
+		}
+	}
 }

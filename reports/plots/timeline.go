@@ -7,6 +7,7 @@ import (
 	"iter"
 	"maps"
 	"slices"
+	"strings"
 
 	"hotslot/internal/metric"
 	"hotslot/internal/text"
@@ -342,12 +343,15 @@ func (r *run) resourceColumns(timelines []timeline, p99 reports.Goal) (columns [
 }
 
 // harmfulSaturations returns a copy of t.saturation without the brief saturations that are common at moderate load.
-// A step is set to 0 if its saturation is shorter than long or its P99 is below p99Limit, both in microseconds.
+// A saturation is set to 0 if it is shorter than long or the P99 is below p99Limit throughout, both in microseconds.
 func (t timeline) harmfulSaturations(long, p99Limit float64) []float64 {
 	lengths := slices.Clone(t.saturation)
-	for i, length := range lengths {
-		if length < long || t.p99[i] < p99Limit {
-			lengths[i] = 0
+	for start, end := 0, 0; start < len(lengths); start = end {
+		for end < len(lengths) && lengths[end] == lengths[start] { // All steps of a saturation have its length.
+			end++
+		}
+		if lengths[start] < long || slices.Max(t.p99[start:end]) < p99Limit {
+			clear(lengths[start:end])
 		}
 	}
 	return lengths
@@ -478,9 +482,19 @@ func (r *run) windowNote(timelines []timeline, g reports.Goal) string {
 		return ok
 	})
 	const alsoWhole = " The limit also applies to the whole run."
-	switch job := g.Quantity.Window.Job; {
-	case job != "" && g.AtPeak:
-		return " The numbers on the left cover the peak: the first second of each round of " + job + "." + alsoWhole
+	var jobs []string // Each strategy has the value of its own worst peak.
+	for _, t := range timelines {
+		if job := g.Readings[t.Name].Window.Job; job != "" && !slices.Contains(jobs, job) {
+			jobs = append(jobs, job)
+		}
+	}
+	switch {
+	case jobs != nil && g.AtPeak:
+		peak := "the first second of each round of " + strings.Join(jobs, " or ")
+		if isShaded {
+			peak = "the shaded time or, where there is none, " + peak
+		}
+		return " The numbers on the left cover the peak: " + peak + "." + alsoWhole
 	case isShaded && g.AtPeak:
 		return " The numbers on the left cover the peak: the shaded time, when the load is highest." + alsoWhole
 	case isShaded:
@@ -494,6 +508,9 @@ func (r *run) windowNote(timelines []timeline, g reports.Goal) string {
 // timelineNotes explains the marks that all charts over time share.
 func (r *run) timelineNotes(timelines []timeline) string {
 	notes := " " + reports.SeriesNote(r.Result)
+	if len(r.Seeds) > 1 && r.Strategies[r.Baseline].Accounting.Fault != nil {
+		notes += " Durations in the text are means, and can differ from the lines."
+	}
 	if slices.ContainsFunc(timelines, func(t timeline) bool { return len(t.Series.Migrations) > 0 }) {
 		notes += " A black bar marks a slot migration."
 	}

@@ -100,6 +100,9 @@ func (r *run) describeLimit(g reports.Goal) string {
 		who = fmt.Sprintf("%d of %d strategies keep", passed, total)
 	default:
 		who = "Every strategy keeps"
+		if !slices.ContainsFunc(r.strategies, func(s strategy) bool { return s.SLO.Verdict != result.Fail }) {
+			suffix += ", but none meets the SLO"
+		}
 	}
 	return fmt.Sprintf("%s %s %s%s", who, g.Name, bound, suffix)
 }
