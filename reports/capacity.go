@@ -298,6 +298,9 @@ func limitList(c *result.Capacity) string {
 		if len(names) > 0 && len(names) < len(c.Strategies) {
 			words += " (only " + text.List(names) + ")"
 		}
+		if slices.Contains(stated, words) { // A limit is repeated for each peak.
+			continue
+		}
 		if !limit.IsDefault {
 			stated = append(stated, words)
 		} else if isReached || c.Vary != "" && limit.Quantity.IsUtilization { // The headroom decides the size.

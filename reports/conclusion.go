@@ -45,6 +45,7 @@ var shortfalls = map[result.Term]string{
 	result.ByHeadroom: "has almost no headroom",
 	result.ByDataRisk: "can lose or duplicate data",
 	result.ByCost:     "costs more",
+	result.ByMachines: "takes more machines",
 	result.ByMargin:   "leaves a smaller margin",
 }
 
@@ -131,7 +132,10 @@ func mainMiss(s *result.Strategy) *result.Threshold {
 	if i := slices.IndexFunc(all, func(t result.Threshold) bool { return t.Caps(metric.Overloaded) }); i >= 0 {
 		return &all[i]
 	}
-	return &all[max(0, slices.IndexFunc(all, func(t result.Threshold) bool { return t.AtPeak }))]
+	if i := slices.IndexFunc(all, func(t result.Threshold) bool { return t.AtPeak }); i >= 0 {
+		return findAtPeak(s, all[i].Quantity)
+	}
+	return &all[0]
 }
 
 // describeGain returns a predicate that says how s improves on base.
@@ -154,10 +158,12 @@ func describeGain(r *result.Result, s, base *result.Strategy) string {
 	}
 	var now *result.Threshold
 	if was != nil {
-		now = s.SLO.Find(was.Quantity)
+		now = counterpart(s, was)
 	}
 	switch {
 	case now == nil || now.Never || now.AtLeast || s.Overloaded:
+	case was.Caps(metric.Overloaded) && (now.Verdict == result.Inconclusive || len(s.SLO.Unfinished) > 0):
+		return "may keep up with the load"
 	case was.Caps(metric.Overloaded):
 		return describeKeepingUp(s)
 	case isLocal(now) && s.SLO.IsMet():
@@ -191,7 +197,7 @@ func describeKeepingUp(s *result.Strategy) string {
 		})
 	}
 	if i >= 0 {
-		t := &s.SLO.Thresholds[i]
+		t := counterpart(s, &s.SLO.Thresholds[i])
 		if isLocal(t) {
 			return msg + localClause(t)
 		}

@@ -2,7 +2,9 @@ package reports
 
 import (
 	"slices"
+	"strings"
 	"testing"
+	"time"
 
 	"hotslot/internal/metric"
 	"hotslot/result"
@@ -49,6 +51,11 @@ func TestConclusion(t *testing.T) {
 	slow.SLO.Thresholds[0].Quantity = result.QuantityOf(metric.P99)
 	keepsUp := local
 	keepsUp.SLO.Thresholds = slices.Concat(local.SLO.Thresholds, overloaded.SLO.Thresholds)
+	undecided := row("a", result.Inconclusive, 0, 3, 0)
+	undecided.SLO.Thresholds[0].Quantity.Metric = metric.Overloaded
+	unflushed := keepsUp
+	unflushed.SLO.Verdict = result.Inconclusive
+	unflushed.SLO.Unfinished = []result.Ref{{Kind: result.WorkloadRef, Name: "views"}}
 	spared := passes("a", 3, 0)
 	spared.Improves, spared.OtherQuestion = false, []result.TradeOff{{Kind: result.EventOff, Subject: "crash"}}
 	type rows = []result.Strategy
@@ -70,6 +77,8 @@ func TestConclusion(t *testing.T) {
 		{rows{now, spared}, "The SLO is met only by a (turns off the event crash)."},
 		{rows{now, cached}, "a lowers the P99 from 9.00 ms to 900 µs. The price: no replicas, so no failover. " +
 			"This works only if p can tolerate stale reads."},
+		{rows{overloaded, undecided}, "No strategy clearly meets the SLO. a may keep up with the load."},
+		{rows{overloaded, unflushed}, "No strategy clearly meets the SLO. a may keep up with the load."},
 		{rows{slow, local}, "a meets the SLO, and most operations never leave the client."},
 		{rows{overloaded, keepsUp}, "a keeps up with the load, and most operations never leave the client."},
 	} {
@@ -128,6 +137,72 @@ func TestVerdictNoteNamesTheOtherQuestion(t *testing.T) {
 		}
 		if got := VerdictNote(s, result.Quantity{}); got != want {
 			t.Errorf("got %q, want %q", got, want)
+		}
+	}
+}
+
+// p99At returns the verdict on a limit of 5 ms, which is at a peak if it has a window.
+func p99At(window result.Window, us float64) result.Threshold {
+	t := result.Threshold{Unit: "us", Value: result.Number(us), Limit: 5000, Verdict: result.Pass}
+	t.Condition = result.Condition{Expr: "p99 < 5ms" + window.Job + window.From.String(), Label: "P99",
+		Quantity: result.QuantityOf(metric.P99), Op: result.Less, Low: 5000, AtPeak: window != result.Window{}}
+	t.Quantity.Window = window
+	if t.Value >= t.Limit {
+		t.Verdict = result.Fail
+	}
+	return t
+}
+
+func TestMissComesBeforeAnUndecidedRecovery(t *testing.T) {
+	recovery := result.Threshold{AtLeast: true, Verdict: result.Inconclusive}
+	recovery.Condition = result.Condition{Expr: "recovery_time < 60s", Op: result.Less, IsDefault: true,
+		Quantity: result.QuantityOf(metric.RecoveryTime)}
+	s := &result.Strategy{Offered: 1000}
+	s.SLO = result.SLO{Verdict: result.Fail, Thresholds: []result.Threshold{p99At(result.Window{}, 59e3), recovery}}
+	s.Accounting.Fault = new(result.Fault)
+	if got, want := describeOutcome(s), "misses the SLO on P99: 59.0 ms"; got != want {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}
+
+// With steps and a job there are two peaks, and the report has the value of the worse one throughout.
+func TestSeveralPeaks(t *testing.T) {
+	row := func(name string, atStep, atJob float64) result.Strategy {
+		all := []result.Threshold{
+			p99At(result.Window{}, 100),
+			p99At(result.Window{From: time.Second}, atStep),
+			p99At(result.Window{Job: "import"}, atJob),
+		}
+		return result.Strategy{Name: name, Offered: 1000, Improves: name == "a",
+			SLO: result.SLO{Verdict: all[1].Verdict, Thresholds: all}}
+	}
+	r := &result.Result{Strategies: []result.Strategy{row("now", 250e3, 266e3), row("a", 330, 220)}}
+	if got, want := Conclusion(r), "a lowers the P99 at the peak from 266 ms to 330 µs."; got != want {
+		t.Errorf("got %q, want %q", got, want)
+	}
+	want := "The peak is the highest load or the first second of each round of import, whichever is worse"
+	if got := sloLines(r)[0].Text; !strings.Contains(got, want) {
+		t.Errorf("got %q, want %q in it", got, want)
+	}
+	c := &result.Capacity{Strategies: make([]result.StrategyCapacity, 1)}
+	for _, limit := range r.Strategies[0].SLO.Thresholds {
+		c.Limits = append(c.Limits, limit.Expr)
+		c.Strategies[0].Limits = append(c.Strategies[0].Limits, limit.Condition)
+	}
+	if got, want := limitList(c), "P99 under 5 ms, P99 at the peak under 5 ms"; got != want {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}
+
+func TestOneQueueHasOneColumn(t *testing.T) {
+	for queues := 1; queues <= 2; queues++ {
+		r := &result.Result{Strategies: make([]result.Strategy, 1)}
+		r.Strategies[0].Workloads = slices.Repeat([]result.Workload{{Queue: new(result.Queue)}}, queues)
+		r.Indicator = result.Indicator{Name: "P99 queue wait (jobs)",
+			Metric: result.MetricKey{ID: metric.QueueWaitP99, Workload: "jobs"}}
+		all := slices.DeleteFunc(columns(r), func(c column) bool { return !strings.Contains(c.header, "QUEUE WAIT") })
+		if len(all) != queues {
+			t.Errorf("got %d columns for the wait in %d queues", len(all), queues)
 		}
 	}
 }

@@ -60,7 +60,8 @@ func shownObjectives(r *result.Result) (all []result.Threshold) {
 }
 
 // decidingObjectives returns the objectives that keep s from meeting the SLO. It leaves out the defaults that are
-// mere symptoms of an overload, of a high error rate, or of an outage that does not end.
+// mere symptoms of an overload, of a high error rate, or of an outage that does not end. Such an outage comes first,
+// unless it is undecided and another objective is missed.
 func decidingObjectives(s *result.Strategy) []result.Threshold {
 	if s.SLO.IsMet() {
 		return nil
@@ -71,6 +72,9 @@ func decidingObjectives(s *result.Strategy) []result.Threshold {
 		all = slices.DeleteFunc(all, func(u result.Threshold) bool {
 			return u.Expr == t.Expr || u.IsDefault && (u.Quantity.OutsideOutages || u.Caps(metric.Overloaded))
 		})
+		if t.Verdict != s.SLO.Verdict {
+			return append(all, *t)
+		}
 		return slices.Insert(all, 0, *t)
 	}
 	missesErrors := slices.ContainsFunc(all, func(t result.Threshold) bool { return t.Caps(metric.ErrorsRate) })
@@ -83,7 +87,7 @@ func decidingObjectives(s *result.Strategy) []result.Threshold {
 // not meet it.
 func sloLines(r *result.Result) []doc.Line {
 	var stated, defaults, jobs []string
-	peak := "The peak is "
+	hasSteps := false
 	for _, t := range shownObjectives(r) {
 		switch job := t.Quantity.Window.Job; {
 		case t.IsDefault:
@@ -91,14 +95,16 @@ func sloLines(r *result.Result) []doc.Line {
 		case !t.AtPeak:
 			stated = append(stated, DescribeObjective(t.Condition))
 		case job == "":
-			peak = "The peaks are the highest rate and "
+			hasSteps = true
 		case !slices.Contains(jobs, job):
 			jobs = append(jobs, job)
 		}
 	}
 	msg := describeSLO(stated, defaults)
-	if jobs != nil {
-		msg += ". " + peak + "the first second of each round of " + text.List(jobs)
+	if rounds := "the first second of each round of " + text.List(jobs); jobs != nil && hasSteps {
+		msg += ". The peak is the highest load or " + rounds + ", whichever is worse"
+	} else if jobs != nil {
+		msg += ". The peak is " + rounds
 	}
 	return append([]doc.Line{line("SLO", msg)}, missedSeedLines(r)...)
 }

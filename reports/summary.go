@@ -93,10 +93,7 @@ func objectiveColumns(r *result.Result) (all []column) {
 			continue
 		}
 		all = append(all, column{header, t.Quantity.Metric, true, func(s *result.Strategy) string {
-			own := s.SLO.Find(t.Quantity)
-			if t.AtPeak {
-				own = findAtPeak(s, t.Quantity)
-			}
+			own := counterpart(s, &t)
 			if own == nil {
 				return ""
 			}
@@ -104,6 +101,14 @@ func objectiveColumns(r *result.Result) (all []column) {
 		}})
 	}
 	return all
+}
+
+// counterpart returns the objective of s that the report shows for t, or nil. Of several peaks, that is the worst.
+func counterpart(s *result.Strategy, t *result.Threshold) *result.Threshold {
+	if t.AtPeak {
+		return findAtPeak(s, t.Quantity)
+	}
+	return s.SLO.Find(t.Quantity)
 }
 
 // findAtPeak returns the objective on q, whatever its window, at the worst peak of s. It returns nil if there is none.
@@ -169,7 +174,7 @@ func explainingColumns(r *result.Result) (all []column) {
 
 	in := r.Indicator
 	id := in.Metric.ID
-	if in.Metric.Workload != "" {
+	if in.Metric.Workload != "" && anyStrategy(r, hasSeveralQueues) {
 		id = metric.ID{} // A column for all workloads does not replace this one.
 	}
 	isCovered := id == metric.OutageLongest || id == metric.LostWrites ||
@@ -183,6 +188,10 @@ func explainingColumns(r *result.Result) (all []column) {
 		return mean
 	})
 	return all
+}
+
+func hasSeveralQueues(s *result.Strategy) bool {
+	return len(slices.DeleteFunc(slices.Clone(s.Workloads), func(w result.Workload) bool { return w.Queue == nil })) > 1
 }
 
 // topErrorKind returns the most frequent kind of error in parentheses, with a leading space, or "" if there is none.
