@@ -245,7 +245,7 @@ func TestSLONamesTheJobBehindAPeak(t *testing.T) {
 	step.Expr, step.AtPeak, step.Quantity.Window.To = "p99 from 0s to 1s < 1ms", true, 1e9
 	slo.Thresholds = append(slo.Thresholds, result.Threshold{Condition: step})
 	got = sloLines(&result.Result{Strategies: []result.Strategy{{Name: "a", SLO: slo}}})[0].Text
-	if want := "The peaks are the highest rate and the first second"; !strings.Contains(got, want) {
+	if want := "The peak is the highest load or the first second"; !strings.Contains(got, want) {
 		t.Errorf("got %q, want %q", got, want)
 	}
 }
