@@ -42,12 +42,29 @@ func listDeciding(slo *result.SLO) string {
 	if slo.NeededS > 0 {
 		msg += fmt.Sprintf("; try --duration %.0fs", slo.NeededS)
 	}
+	if slo.Verdict == result.Inconclusive {
+		msg += laterStarts(slo.Unfinished)
+	}
 	mayEvict := func(t result.Threshold) bool { return t.Caps(metric.EvictedNeeded) && t.AtLeast }
 	if slo.Verdict == result.Inconclusive && slices.ContainsFunc(slo.With(slo.Verdict), mayEvict) {
 		msg += "; add memory, give those keys no TTL under a volatile-* policy, " +
 			"or raise the limit on evicted_keys.needed to their count"
 	}
 	return msg
+}
+
+// laterStarts returns the remedy for the jobs among unfinished that start too early, if any.
+func laterStarts(unfinished []result.Ref) string {
+	var settings []string
+	for _, u := range unfinished {
+		if u.Kind == result.RoundRef {
+			settings = append(settings, "workload."+u.Name+".from")
+		}
+	}
+	if settings == nil {
+		return ""
+	}
+	return "; a later " + text.List(settings) + " would bring such a round into the run"
 }
 
 // describeUnfinished names an element of [result.SLO.Unfinished].
@@ -57,6 +74,10 @@ func describeUnfinished(u result.Ref) string {
 		return "a rare but slow " + u.Name
 	case result.NodeRef:
 		return "the resync of " + u.Name
+	case result.RoundRef:
+		return "a round of " + u.Name + " after the last step or event"
+	case result.ExpiryRef:
+		return "the expiry of the keys of " + u.Name
 	}
 	return fmt.Sprint(u.Kind, " ", u.Name)
 }

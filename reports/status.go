@@ -49,7 +49,7 @@ func explainMiss(m result.Miss) string {
 	if m.NeededS > 0 {
 		reason += fmt.Sprintf(` (try duration = "%.0fs")`, m.NeededS)
 	}
-	return reason
+	return reason + laterStarts(m.Unfinished)
 }
 
 // misses returns a function that describes the misses of a strategy that have the given status and, if they are

@@ -30,7 +30,7 @@ func describeUnsettled(u *result.Unsettled) string {
 			"Simulate fewer client.processes with the same total load"
 	case result.CachesStartFull:
 		return "the caches start fuller than they stay. " +
-			"To start them as they are in the long run, remove warm = true or origin.fill_time"
+			"To start them as they are in the long run, remove warm = true, prefill or origin.fill_time"
 	case result.BuffersFill:
 		return fmt.Sprintf(`the write buffers start empty, and take %s to fill. `+remedy,
 			text.Seconds(u.UntilS), u.Warmup().Seconds())

@@ -55,7 +55,7 @@ type EventRecord struct {
 	Trigger Trigger `json:"trigger,omitzero" seeds:"some"` // zero if it never began
 }
 
-// An Unfinished is an event, a workload, a rare command or a replica for which a run ends too early.
+// An Unfinished is something for which a run ends too early, such as an event, a workload, a rare command or a replica.
 type Unfinished struct {
 	Subject Ref     `json:"subject"`
 	UntilS  float64 `json:"until_s" seeds:"max"`          // time since the start of the run that it is likely to need

@@ -150,6 +150,10 @@ const (
 	ClientRef   RefKind = "client" // one client process, or all of them
 	ProxyRef    RefKind = "proxy"
 	LoadRef     RefKind = "load" // 90% of every workload's operations; only in a [Suspect]
+
+	// These are only in an [Unfinished].
+	RoundRef  RefKind = "round"  // a round of the named job after the last change of the load or the cluster
+	ExpiryRef RefKind = "expiry" // the first expiry of the keys that the named setting fills at once
 )
 
 // Refs returns the subjects of the given kind, most important first. It accepts a nil receiver.

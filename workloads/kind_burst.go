@@ -89,6 +89,10 @@ func (s *Spec) OpsPerBurst() int { return (s.Size + s.BatchSize() - 1) / s.Batch
 // MeanBurstRate returns the operations per second of a periodic workload, averaged over its whole interval.
 func (s *Spec) MeanBurstRate() float64 { return float64(s.OpsPerBurst()) / s.Every.Mean().Seconds() }
 
+// IsDaily reports whether s is a job that starts at most once a day. Such a job has its time of day, so it need not
+// meet the load or the faults of another time.
+func (s *Spec) IsDaily() bool { return s.Every.Mean() >= 24*time.Hour }
+
 func (burstKind) shares(s *Spec) []Share { return []Share{{s.Command, 1}} }
 
 func (burstKind) consumers(*Spec) consumerPool { return consumerPool{} }

@@ -97,6 +97,19 @@ func (s *Spec) FinalRate() float64 {
 	return final.InitialRate()
 }
 
+// ReachesFinalRateAt returns the time from which the steps or the ramp of s never have less than their final rate.
+// A ramp of random length counts with its median.
+func (s *Spec) ReachesFinalRateAt() (at sim.Time) {
+	const median = 1 << 63
+	rates := s.rates(median)
+	for i, step := range rates[1:] {
+		if rates[i].Rate < rates[len(rates)-1].Rate {
+			at = sim.Time(step.At)
+		}
+	}
+	return at
+}
+
 // RisesAt returns the first time at which a step or ramp takes the rate 10% above that at the start of the
 // run, or [sim.Never]. A ramp of random length counts with its median.
 func (s *Spec) RisesAt() sim.Time {

@@ -34,6 +34,10 @@ type Info struct {
 	MayExceedWhole   bool    // a share that can be above 100%
 	Quantile         float64 // of the operations' latency, up to 1 for the maximum; 0 for other metrics
 
+	// IsDiluted says that quiet periods lower the value, so that a limit on it must also hold at each peak of the load.
+	// The metric must be a [Series].
+	IsDiluted bool
+
 	// NeedsAllKeys says that the value depends on the fate of individual keys, which a sample of them distorts.
 	NeedsAllKeys bool
 

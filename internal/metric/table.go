@@ -33,38 +33,38 @@ var (
 		NeedsAllKeys: true,
 	})
 	MeanLatency = define(Info{
-		Name: "mean", Label: "mean latency",
+		Name: "mean", Label: "mean latency", IsDiluted: true,
 		Topic: AboutLatency, Unit: Micros, Span: Series, Selectors: byWorkload, Common: true,
 	})
 	P50 = define(Info{
-		Name: "p50", Label: "median latency",
+		Name: "p50", Label: "median latency", IsDiluted: true,
 		Topic: AboutLatency, Unit: Micros, Quantile: 0.5, Span: Series, Selectors: byWorkload, Common: true,
 		Description: "50th percentile (median) latency",
 	})
 	P90 = define(Info{
-		Name: "p90", Label: "P90 latency",
+		Name: "p90", Label: "P90 latency", IsDiluted: true,
 		Topic: AboutLatency, Unit: Micros, Quantile: 0.9, Span: Series, Selectors: byWorkload,
 		Description: "90th percentile latency",
 	})
 	P95 = define(Info{
-		Name: "p95", Label: "P95 latency",
+		Name: "p95", Label: "P95 latency", IsDiluted: true,
 		Topic: AboutLatency, Unit: Micros, Quantile: 0.95, Span: Series, Selectors: byWorkload,
 		Description: "95th percentile latency",
 	})
 	P99 = define(Info{
-		Name: "p99", Label: "P99 latency",
+		Name: "p99", Label: "P99 latency", IsDiluted: true,
 		Topic: AboutLatency, Unit: Micros, Quantile: 0.99, Span: Series, Selectors: byWorkload, Common: true,
 		Compare:     Comparison{Scale: tail},
 		Description: "99th percentile latency",
 	})
 	P999 = define(Info{
-		Name: "p99.9", Label: "P99.9 latency",
+		Name: "p99.9", Label: "P99.9 latency", IsDiluted: true,
 		Topic: AboutLatency, Unit: Micros, Quantile: 0.999, Span: Series, Selectors: byWorkload, Common: true,
 		Compare:     Comparison{Scale: coarse, Resolution: 1000},
 		Description: "99.9th percentile latency",
 	})
 	P9999 = define(Info{
-		Name: "p99.99", Label: "P99.99 latency",
+		Name: "p99.99", Label: "P99.99 latency", IsDiluted: true,
 		Topic: AboutLatency, Unit: Micros, Quantile: 0.9999, Span: Series, Selectors: byWorkload,
 		Description: "99.99th percentile latency",
 	})
@@ -79,7 +79,7 @@ var (
 	_ = heading("Errors and redirections")
 
 	ErrorsRate = define(Info{
-		Name: "errors.rate", Label: "error rate",
+		Name: "errors.rate", Label: "error rate", IsDiluted: true,
 		Topic: AboutErrors, Unit: Share, Span: Series, Selectors: []string{"kind", "workload"}, Common: true,
 		Description: "share of operations that failed or never completed",
 	})
@@ -1025,12 +1025,12 @@ var (
 		Description: "mean time from adding a job until a consumer takes it or the run ends",
 	})
 	QueueWaitP50 = define(Info{
-		Name: "queue.wait.p50", Label: "median queue wait",
+		Name: "queue.wait.p50", Label: "median queue wait", IsDiluted: true,
 		Topic: AboutQueues, Unit: Micros, Span: Series, Selectors: byWorkload,
 		Description: "median of that wait",
 	})
 	QueueWaitP99 = define(Info{
-		Name: "queue.wait.p99", Label: "P99 queue wait",
+		Name: "queue.wait.p99", Label: "P99 queue wait", IsDiluted: true,
 		Topic: AboutQueues, Unit: Micros, Span: Series, Selectors: byWorkload, Common: true,
 		Compare:     Comparison{Scale: coarse, Resolution: 10_000},
 		Description: "99th percentile of the time that a job waits for a consumer",

@@ -246,7 +246,7 @@ func (s *Settings) KeySet(group []*Workload) cluster.KeySet {
 	if owner.Resizes() {
 		set.MaxBytes, set.AddedBytes = s.maxCollectionBytes(group), s.addedBytes(group)
 	}
-	isCached := s.Origin.Enabled() && owner.Kind != workloads.KindCounter
+	isCached := s.isLoadedFromOrigin(owner)
 	switch {
 	case hasPrefill || owner.Resizes():
 	case isCached:
@@ -260,6 +260,11 @@ func (s *Settings) KeySet(group []*Workload) cluster.KeySet {
 	}
 	set.Stated = min(1, set.Stated*s.effectOfTTLs(group))
 	return set
+}
+
+// isLoadedFromOrigin reports whether the keys that w owns are cached values of a database.
+func (s *Settings) isLoadedFromOrigin(w *Workload) bool {
+	return s.Origin.Enabled() && w.Kind != workloads.KindCounter
 }
 
 // maxCollectionBytes returns the mean size at which the collections of group stop growing, because they are trimmed

@@ -62,6 +62,9 @@ func (s *Settings) jobTime(w *Workload) time.Duration {
 	if w.Workers > 0 {
 		seconds = max(seconds, float64(slowdown*w.OpsPerBurst())/s.fullSpeedRate(w))
 	}
+	if w.QueueRate > 0 {
+		seconds = max(seconds, float64(w.OpsPerBurst())/w.QueueRate)
+	}
 	return time.Duration(min(seconds, w.Every.Mean().Seconds(), maxRunTime.Seconds()) * float64(time.Second))
 }
 

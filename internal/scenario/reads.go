@@ -107,8 +107,13 @@ func (s Settings) WithSettledCaches() (settled Settings, isChanged bool) {
 	s.Client.Cache, s.Proxy.Cache = settle(s.Client.Cache), settle(s.Proxy.Cache)
 	s.Workloads = slices.Clone(s.Workloads)
 	for i := range s.Workloads {
-		if w := &s.Workloads[i]; w.Cache != nil {
+		w := &s.Workloads[i]
+		if w.Cache != nil {
 			w.Cache = new(settle(*w.Cache))
+		}
+		expires := s.isLoadedFromOrigin(w) && !s.Origin.TTL.IsZero() && !w.Resizes()
+		if expires && w.Prefill != nil && *w.Prefill > 0 && !s.Origin.StartsEmpty() {
+			w.Prefill, isChanged = nil, true
 		}
 	}
 	if o := &s.Origin; o.Enabled() && !o.StartsEmpty() && (o.Warm != nil || o.FillTime > 0) {

@@ -46,8 +46,8 @@ func (l *loader) slo(extra []string) {
 	}
 }
 
-// PeakObjectives repeats the stated limits on latency and utilization for the peak of a ramp or of steps, which
-// the rest of the run would dilute. It also repeats the limits on latency for the start of each job's rounds.
+// PeakObjectives repeats the stated limits that the rest of the run would dilute, for the peak of a ramp or of steps
+// and for the start of each job's rounds. A limit on utilization applies only to the former.
 func (s *Settings) PeakObjectives(limits []threshold.Threshold) (all []threshold.Threshold) {
 	peak, hasSchedule := s.PeakWindow()
 	jobs := s.jobWindows()
@@ -56,11 +56,11 @@ func (s *Settings) PeakObjectives(limits []threshold.Threshold) (all []threshold
 		if t.IsDefault || !q.Metric.Info().AcceptsWindow() || q.HasWindow() {
 			continue
 		}
-		isDilutedLatency := q.IsLatency() && q.Metric != metric.MaxLatency
-		if hasSchedule && (isDilutedLatency || q.IsUtilization) {
+		isDiluted := q.Metric.Info().IsDiluted
+		if hasSchedule && (isDiluted || q.IsUtilization) {
 			all = append(all, t.ForPeak(peak))
 		}
-		if isDilutedLatency {
+		if isDiluted {
 			for _, job := range jobs {
 				all = append(all, t.ForPeak(job))
 			}

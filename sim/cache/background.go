@@ -48,7 +48,7 @@ func (l *Layer) handleBackgroundReply(req *Request, end *clientstats.Outcome, v 
 	switch {
 	case req.Flags&wire.FlagCached == 0:
 	case req.ID.IsFlush():
-		l.env.Writes.FlushEnded(req.ID, end, v.Missing)
+		l.flushEnded(req.ID, end, v.Missing)
 	default:
 		l.handleFillReply(end.At, req, end.Verdict, v, sent)
 	}

@@ -28,6 +28,7 @@ type Value struct {
 	Missing bool   // the key did not exist
 
 	Buffered bool // the write was acknowledged from a buffer
+	Queued   bool // that buffer is the rate-limited queue; see [Backend.QueuedWriteEnded]
 	Refused  bool // the process refused the operation; see [Buffer.Limit]
 }
 
@@ -39,6 +40,8 @@ type Backend interface {
 	// Finish returns an operation's result to the application. The handle
 	// v.Copy is valid only during the call.
 	Finish(req Request, end *clientstats.Outcome, v Value)
+	// QueuedWriteEnded reports that an operation that finished with [Value.Queued] has been executed, or is lost.
+	QueuedWriteEnded(id wire.OpID, at sim.Time)
 	// AppendKeys appends the keys of an operation to buf and returns the result.
 	AppendKeys(buf []wire.KeyRef, req Request) []wire.KeyRef
 	// UseCPU performs work of duration d on one of a process's cores and returns the
@@ -356,7 +359,7 @@ func (l *Layer) setTimer(at sim.Time, timer wire.Message) {
 // connection error.
 func (l *Layer) Crash(now sim.Time, process uint16) {
 	l.clearStores(int(process))
-	l.env.Writes.Stopped(process, l.buffers.discard(process))
+	l.env.Writes.Stopped(process, l.discardBuffers(now, process))
 	for i := range l.fills.slab.All {
 		if f := &l.fills.slab.All[i]; f.active() && f.req.Process == process {
 			l.finishFill(now, l.fills.remove(uint32(i)), wire.ConnectionError, Value{}, 0)

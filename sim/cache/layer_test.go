@@ -138,6 +138,8 @@ func (h *harness) AppendKeys(buf []wire.KeyRef, req Request) []wire.KeyRef {
 	return append(buf, wire.KeyRef{Key: req.Key})
 }
 
+func (h *harness) QueuedWriteEnded(wire.OpID, sim.Time) {}
+
 func (h *harness) UseCPU(now sim.Time, _ uint16, d time.Duration) sim.Time { return now.Add(d) }
 
 func (h *harness) Copy(wire.Key, sim.Time) uint32 {
@@ -272,8 +274,8 @@ func TestRateLimitedQueue(t *testing.T) {
 	h.buffer, h.failing = Buffer{Rate: 100}, true
 	h.do(20*ms, wire.SET, 1)
 	h.do(25*ms, wire.SET, 2)
-	if h.QueuedWrites() != 1 {
-		t.Errorf("Queued() = %d, want 1", h.QueuedWrites())
+	if h.QueuedWrites(0) != 1 {
+		t.Errorf("Queued() = %d, want 1", h.QueuedWrites(0))
 	}
 	h.check(t, "20ms op0 OK", "20ms SET 1", "25ms op1 OK", "30ms SET 2")
 	if waited := h.flushes[1].Sent.Sub(h.flushes[1].Since); waited != 5*ms || h.failed != 2 {

@@ -112,10 +112,14 @@ func (l *Layer) UnsentWrites() (n uint64, longest time.Duration) {
 	return n, longest
 }
 
-// QueuedWrites returns the number of writes in the rate-limited queues of all processes.
-func (l *Layer) QueuedWrites() (n int) {
-	if l != nil {
-		l.buffers.each(func(b *writeBuffer) { n += b.queue.Len() })
+// QueuedWrites returns the number of a workload's writes in the rate-limited queues of all processes.
+func (l *Layer) QueuedWrites(workload int) (n int) {
+	if l == nil || workload >= len(l.buffers.workloads) {
+		return 0
+	}
+	buffers := l.buffers.workloads[workload].byProcess
+	for i := range buffers {
+		n += buffers[i].queue.Len()
 	}
 	return n
 }

@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"hotslot/sim"
+	"hotslot/sim/clientstats"
 	"hotslot/sim/wire"
 )
 
@@ -47,10 +48,11 @@ type member struct {
 
 // A bufferedWrite is a command that has not been sent yet.
 type bufferedWrite struct {
-	op     wire.Op
-	member member
-	writes uint32   // number of application writes merged into op
-	since  sim.Time // time of the first merged write
+	op       wire.Op
+	member   member
+	writes   uint32   // number of application writes merged into op
+	isQueued bool     // it waits in the rate-limited queue
+	since    sim.Time // time of the first merged write
 }
 
 // A Flush describes the acknowledged writes that one command delivers.
@@ -123,6 +125,7 @@ type workloadBuffers struct {
 // A bufferSet holds all write buffers.
 type bufferSet struct {
 	workloads [wire.MaxWorkloads]workloadBuffers
+	dequeued  map[wire.OpID]wire.OpID // the application's operation for each queued write in flight
 }
 
 // each calls f for every buffer.
@@ -134,8 +137,9 @@ func (s *bufferSet) each(f func(*writeBuffer)) {
 	}
 }
 
-// discard empties the buffers of a process and returns their contents.
-func (s *bufferSet) discard(process uint16) (unsent []Flush) {
+// discardBuffers empties the buffers of a process and returns their contents.
+func (l *Layer) discardBuffers(now sim.Time, process uint16) (unsent []Flush) {
+	s := &l.buffers
 	add := func(w bufferedWrite) { unsent = append(unsent, w.flush(process)) }
 	for i := range s.workloads {
 		if s.workloads[i].byProcess == nil {
@@ -145,6 +149,7 @@ func (s *bufferSet) discard(process uint16) (unsent []Flush) {
 		b.drainIncrements(add)
 		for ; b.queue.Len() > 0; b.queue.Drop() {
 			add(*b.queue.First())
+			l.env.Backend.QueuedWriteEnded(b.queue.First().op.ID, now)
 		}
 	}
 	return unsent
@@ -172,7 +177,7 @@ func (l *Layer) bufferWrite(now sim.Time, req *Request, cfg *Buffer) bool {
 	}
 	workload := req.ID.Workload()
 	buffers := l.buffersFor(workload, cfg)
-	b := &buffers.byProcess[req.Process]
+	b, value := &buffers.byProcess[req.Process], Value{Buffered: true}
 	switch {
 	case cfg.FlushInterval > 0 && req.Command.Accumulates():
 		m := member{req.Key, sim.Below(sim.Mix(uint64(req.ID)), max(1, cfg.Members))}
@@ -184,14 +189,15 @@ func (l *Layer) bufferWrite(now sim.Time, req *Request, cfg *Buffer) bool {
 			b.nextFlush = b.nextFlush.Add((idle/cfg.FlushInterval + 1) * cfg.FlushInterval)
 		}
 	case cfg.Rate > 0:
-		b.queue.Push(bufferedWrite{op: req.Op, writes: 1, since: now})
+		b.queue.Push(bufferedWrite{op: req.Op, writes: 1, isQueued: true, since: now})
+		value.Queued = true
 	default:
 		return false
 	}
 	l.scheduleFlush(now, workload, req.Process)
 	buffers.numBuffered++
 	done := l.env.Backend.UseCPU(now, req.Process, l.localOf(req).cfg.Cost)
-	l.finishLocally(req, now, done, wire.OK, Value{Buffered: true})
+	l.finishLocally(req, now, done, wire.OK, value)
 	return true
 }
 
@@ -225,6 +231,22 @@ func (l *Layer) sendBuffered(now sim.Time, process uint16, w bufferedWrite) {
 	f := w.flush(process)
 	f.Sent = now
 	id := backgroundID(sim.Mix(uint64(w.since)) ^ uint64(process)<<32 ^ uint64(w.op.Key))
-	w.op.ID = l.env.Writes.Flushing(id|wire.FlushBit, f)
+	id = l.env.Writes.Flushing(id|wire.FlushBit, f)
+	if w.isQueued {
+		if l.buffers.dequeued == nil {
+			l.buffers.dequeued = map[wire.OpID]wire.OpID{}
+		}
+		l.buffers.dequeued[id] = w.op.ID
+	}
+	w.op.ID = id
 	l.sendBackground(now, f.Workload, process, w.op, wire.FlagCached)
+}
+
+// flushEnded records the result of a command that [Layer.sendBuffered] has sent.
+func (l *Layer) flushEnded(id wire.OpID, end *clientstats.Outcome, isNil bool) {
+	l.env.Writes.FlushEnded(id, end, isNil)
+	if write, ok := l.buffers.dequeued[id]; ok {
+		delete(l.buffers.dequeued, id)
+		l.env.Backend.QueuedWriteEnded(write, end.At)
+	}
 }

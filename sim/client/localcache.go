@@ -93,3 +93,7 @@ func (b cacheBackend) AppendKeys(buf []wire.KeyRef, req cache.Request) []wire.Ke
 func (b cacheBackend) UseCPU(now sim.Time, process uint16, d time.Duration) sim.Time {
 	return b.client.Processors.run(now, process, d)
 }
+
+func (b cacheBackend) QueuedWriteEnded(id wire.OpID, at sim.Time) {
+	b.client.generators[id.Workload()].endJobOp(id.Number(), at)
+}

@@ -161,7 +161,9 @@ func (c *Client) finish(op *operation, end *clientstats.Outcome, v cache.Value) 
 		c.OnWrite(op.Op, v.Buffered)
 	}
 	op.gen.recorder.End(end)
-	op.gen.endJobOp(op.ID.Number(), end.At)
+	if !v.Queued {
+		op.gen.endJobOp(op.ID.Number(), end.At)
+	}
 	if len(op.gen.workers) > 0 {
 		c.closedLoop.opFinished(op, end)
 	}

@@ -20,10 +20,10 @@ type JobRecorder struct {
 	Finished int           // bursts that ended in the measurement window
 	Longest  time.Duration // of those bursts
 	OnTime   int           // those bursts that ended before the next one was due
-	Whole    int           // those bursts that were also due in the window
 
 	schedule JobSchedule
 	span     Span
+	reached  uint64          // number of the burst after the latest that has ended
 	oldest   uint64          // number of the first burst that has not ended
 	open     []burstProgress // that burst and later ones
 }
@@ -57,9 +57,7 @@ func (r *JobRecorder) End(n uint64, at sim.Time) {
 		if p.last <= r.startOf(burst+1) {
 			r.OnTime++
 		}
-		if r.startOf(burst) >= r.span.From {
-			r.Whole++
-		}
+		r.reached = max(r.reached, burst+1)
 	}
 	for len(r.open) > 0 && r.open[0].ended == size {
 		r.open = r.open[1:]
@@ -71,14 +69,16 @@ func (r *JobRecorder) End(n uint64, at sim.Time) {
 // returns 0 if there is none.
 func (r *JobRecorder) InProgress() time.Duration { return max(0, r.span.To.Sub(r.startOf(r.oldest))) }
 
-// Progress returns when the oldest burst after the warm-up that has not ended is due, and the share of its operations
-// that have ended.
-func (r *JobRecorder) Progress() (due sim.Time, done float64) {
-	burst := r.oldest
-	for r.startOf(burst) < r.span.From {
+// Progress returns when the first burst from the given time on is due, and the share of its operations that have
+// ended. The share is also 1 if a later burst has ended.
+func (r *JobRecorder) Progress(from sim.Time) (due sim.Time, done float64) {
+	var burst uint64
+	for r.startOf(burst) < from {
 		burst++
 	}
-	if i := burst - r.oldest; i < uint64(len(r.open)) {
+	if burst < r.reached {
+		done = 1
+	} else if i := burst - r.oldest; i < uint64(len(r.open)) {
 		done = float64(r.open[i].ended) / float64(r.schedule.Size())
 	}
 	return r.startOf(burst), done

@@ -15,12 +15,24 @@ import (
 
 // growingWriteQueue returns the final number of writes in the clients' buffers if that
 // number keeps growing, and 0 otherwise.
-func (cs *clientStats) growingWriteQueue() int {
-	taken := uint64(0)
-	for i := range cs.workloads {
-		taken += cs.cl.Client.LocalCache.BufferedWrites(i * workloads.MaxLoads)
+//
+// The queue of a job fills and drains in each round, so its trend says nothing. It grows if the rounds come faster
+// than they drain.
+func (cs *clientStats) growingWriteQueue() (n int) {
+	layer, taken := cs.cl.Client.LocalCache, uint64(0)
+	for i := range cs.cl.Config.Workloads {
+		w := &cs.cl.Config.Workloads[i]
+		if w.Job == nil {
+			taken += layer.BufferedWrites(w.Number)
+			continue
+		}
+		spec := cs.workloads[w.Number/workloads.MaxLoads].Spec
+		isQueued := w.Buffer.Rate > 0 && layer.BufferedWrites(w.Number) > 0
+		if isQueued && (spec.MeanBurstRate() > w.Buffer.Rate || overruns(cs.cl.Recorders[i].Job, spec)) {
+			n += max(1, layer.QueuedWrites(w.Number))
+		}
 	}
-	return finalLengthIfGrowing(cs.cl, cs.cl.BufferedWrites, taken)
+	return n + finalLengthIfGrowing(cs.cl, cs.cl.BufferedWrites, taken)
 }
 
 // BufferedWrites returns the number of writes of workload i that the clients have acknowledged from their buffers.

@@ -219,8 +219,14 @@ func jobRateMetric(inWindow func(*queue.Flow) uint64,
 // jobFlow returns the jobs of the selected consumers in the window of q.
 func (q *query) jobFlow() *queue.Flow {
 	f := new(queue.Flow)
+	periods := jobStarts(&q.cl.Config, q.Window.Job)
+	if periods == nil {
+		periods = Window{{q.from, q.to}}
+	}
 	q.run.queues.of(q.Selector["workload"]).each(func(b *queue.Backlog) float64 {
-		b.AddFlow(f, q.from, q.to)
+		for _, p := range periods {
+			b.AddFlow(f, p.From, min(p.To, q.to))
+		}
 		return 0
 	})
 	return f

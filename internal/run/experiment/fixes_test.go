@@ -246,3 +246,14 @@ workload.jobs = { kind = "queue", keys = "jobs", rate = "%d/s", consumers = 3000
 		}
 	}
 }
+
+// An hourly job that starts before a step does not make the run an hour long, however cheap that would be.
+func TestDefaultDurationDoesNotWaitForRareRound(t *testing.T) {
+	r := run(t, parse(t, `[workload]
+job = { kind = "burst", keys = "r:%d", count = 9, size = 9, every = "1h", from = "2s" }
+api = { kind = "keys", keys = "k:%d", count = 9, rate = "9/s", steps = [{ at = "4s", rate = "20/s" }] }`), Options{})
+	want := []result.Ref{{Kind: result.RoundRef, Name: "job"}}
+	if slo := r.Strategies[0].SLO; r.Duration != 10 || !slices.Equal(slo.Unfinished, want) {
+		t.Errorf("got %v s with %v unfinished, want 10 s with %v", r.Duration, slo.Unfinished, want)
+	}
+}

@@ -42,6 +42,7 @@ func (p *runSpec) checkStart(ctx context.Context, seed uint64, m *collect.Run, o
 	if rerun == nil {
 		out.Accounting.Unfinished = append(out.Accounting.Unfinished, unflushed(&p.strategy.Settings)...)
 	}
+	out.Accounting.Unfinished = append(out.Accounting.Unfinished, unexpired(&p.strategy.Settings)...)
 	if startsFull && rerun == nil {
 		u = &result.Unsettled{Effect: result.CachesStartFull}
 	}
@@ -82,6 +83,16 @@ func unflushed(s *scenario.Settings) (all []result.Unfinished) {
 		}
 	}
 	return all
+}
+
+// unexpired returns the keys that start together, if a run of s ends before they expire.
+func unexpired(s *scenario.Settings) []result.Unfinished {
+	until := s.ExpiredBy()
+	if until <= s.Warmup+s.Duration {
+		return nil
+	}
+	subject := result.Ref{Kind: result.ExpiryRef, Name: "origin.fill_time"}
+	return []result.Unfinished{{Subject: subject, UntilS: until.Seconds()}}
 }
 
 // longestBuffering returns how long, in microseconds, the buffers that m has used hold a write once they are full.

@@ -379,7 +379,7 @@ func (p *parser) window(q *result.Quantity, info *metric.Info) error {
 func (p *parser) period(q *result.Quantity, info *metric.Info) (err error) {
 	word := p.peek()
 	if word == "when" {
-		if !info.AcceptsGaps() {
+		if !info.AcceptsGaps() && !info.IsDiluted {
 			return fmt.Errorf(`%s cannot be limited to the rounds of a job. Use a window such as "from 30s to 31s"`,
 				info.Name)
 		}
