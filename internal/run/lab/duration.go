@@ -8,6 +8,7 @@ import (
 	"hotslot/internal/patch"
 	"hotslot/internal/scenario"
 	"hotslot/internal/scenario/schema"
+	"hotslot/internal/scenario/threshold"
 	"hotslot/result"
 	"hotslot/sim/cache"
 )
@@ -191,5 +192,10 @@ func (t Trial) withPlainDuration() Trial {
 	}
 	t = t.WithoutLimits(isAtPeak) // A longer run may reach a higher peak.
 	t.Limits = append(t.Limits, t.forecast.PeakObjectives(t.Limits)...)
+	for _, w := range s.Workloads { // see [Trial.WithoutRareJobs]
+		if t.variant.IsExcerpt && w.From == nil && w.Every.Mean() > max(time.Minute, s.Warmup+s.Duration) {
+			t = t.WithoutLimits(func(l threshold.Threshold) bool { return l.Quantity.Window.Job == w.Name })
+		}
+	}
 	return t
 }
