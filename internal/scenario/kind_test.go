@@ -130,8 +130,13 @@ func TestCommandVersions(t *testing.T) {
 		{"redis-7.4", `kind = "keys", mix = { hexpire = 1 }`, ""},
 		{"valkey-8.1", `kind = "keys", mix = { hexpire = 1 }`, `"valkey-9.0" or later`},
 		{"valkey-9.1", `kind = "keys", mix = { delex = 1 }`,
-			`valkey-9.1 has no DELEX, which is in Redis 8.4+. ` +
-				`Set cluster.version = "redis-8.4" or later, or use delifeq`},
+			`valkey-9.1 has no DELEX, which is in Redis 8.4+ and Valkey 9.2+. ` +
+				`Set cluster.version = "valkey-9.2" or later, or use delifeq`},
+		{"valkey-9.1", `kind = "keys", mix = { increx = 1 }`, `valkey-9.1 has no INCREX`},
+		{"valkey-9.2", `kind = "keys", mix = { increx = 1 }`, ""},
+		{"valkey-9.2", `kind = "keys", mix = { delex = 1 }`, ""},
+		{"valkey-9.2", `kind = "keys", mix = { xdelex = 0.5, xackdel = 0.5 }`, ""},
+		{"valkey-10", `kind = "keys"`, `cluster.version`},
 		{"valkey-8.1", `kind = "keys", mix = { delex = 1 }`, `or use another command`},
 		{"redis-8.8", `kind = "keys", mix = { delifeq = 1 }`,
 			`Set cluster.version = "valkey-9.0" or later, or use delex`},

@@ -183,8 +183,6 @@ func Profile(release string) string {
 		return release
 	case product == "valkey" && major == 7:
 		return "redis-7.2"
-	case release == "valkey-10": // the working name of 9.2 before its release
-		return "valkey-9.2"
 	}
 	profile := release
 	for _, v := range table {

@@ -189,7 +189,7 @@ func sinceEach(redis, valkey string) releases {
 
 const never = ""
 
-// orElse names the closest command on the server that never added this one.
+// orElse names the closest command on the server that never added this one, or added it later.
 func (r releases) orElse(substitute string) releases {
 	r.substitute = substitute
 	return r
@@ -255,7 +255,8 @@ func (c Command) String() string { return commands[c].name }
 // older than Redis 3.0 count as added in 3.0.
 func (c Command) Since() versions.Since { return commands[c].releases.Since }
 
-// Substitute returns the command that is closest to c on the other server, if only one of Redis and Valkey has c.
+// Substitute returns the command that is closest to c on a server that lacks it. There is one if only Redis or only
+// Valkey has c, and may be one if both added c after the fork.
 func (c Command) Substitute() (Command, bool) { return ParseCommand(commands[c].releases.substitute) }
 
 // Writes reports whether c may modify data, and so must run on a primary.

@@ -38,9 +38,12 @@ func TestModeledCommandsAreNotListed(t *testing.T) {
 func TestRowsAreConsistent(t *testing.T) {
 	for c := range firstCustom {
 		since := c.Since()
-		if substitute, ok := c.Substitute(); c.IsApplication() &&
-			ok != (since.Redis == never || since.Valkey == never) {
-			t.Errorf("%v has the substitute %v (%v), but needs one just if a server lacks it", c, substitute, ok)
+		substitute, hasSubstitute := c.Substitute()
+		if c.IsApplication() && !hasSubstitute && (since.Redis == never || since.Valkey == never) {
+			t.Errorf("%v needs a substitute, because a server lacks it", c)
+		}
+		if hasSubstitute && since.Valkey == always.Valkey {
+			t.Errorf("%v has the substitute %v, but is older than the fork", c, substitute)
 		}
 		if c.Syntax().TTL != TTLNone && !c.SetsTTL() && c != SET {
 			t.Errorf("%v has a TTL argument, but lacks the flag setsTTL", c)
