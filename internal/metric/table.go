@@ -965,10 +965,11 @@ var (
 		NeedsAllKeys: true,
 	})
 	MemoryContainerMax = define(Info{
-		Name: "memory.container.max", Label: "memory with copy-on-write",
+		Name: "memory.container.max", Label: "container memory",
 		Topic: AboutContainer, Unit: Share, Span: WholeRun, MayExceedWhole: true,
-		Description: "data plus copy-on-write memory on the fullest node, as a share of memory_limit; with node.save " +
-			"or AOF rewrites, it includes the next snapshot even if the run ends before that",
+		Description: "data, node.resident_excess and copy-on-write memory on the fullest node, as a share of " +
+			"memory_limit; with node.save or AOF rewrites, it includes the next snapshot even if the run ends " +
+			"before that",
 	})
 	OutputBuffersMax = define(Info{
 		Name: "output_buffers.max", Label: "output buffers",

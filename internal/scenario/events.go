@@ -57,7 +57,7 @@ type eventTable struct {
 	By                string             `toml:"by" default:"cpu" list:"loads" about:"how node load is measured"`
 	Tolerance         float64            `toml:"tolerance" range:"0 to 100" about:"percentage by which a node's load may exceed the mean"`
 
-	Tool         string           `toml:"tool" default:"redis-cli" choices:"redis-cli, minimal, atomic" about:"migration method: redis-cli, minimal (like redis-cli with fewer commands), or atomic slot migration (Valkey 9, Redis 8.4)"`
+	Tool         string           `toml:"tool" default:"redis-cli" choices:"redis-cli, minimal, atomic" about:"migration method: redis-cli (key by key, as in 7.0), minimal (with fewer commands), or atomic (Valkey 9, Redis 8.4)"`
 	BatchSize    int              `toml:"batch_size" default:"10" range:"1 to 100000" upstream:"--cluster-pipeline" about:"keys per MIGRATE command"`
 	Timeout      time.Duration    `toml:"timeout" default:"1m" range:"1ms to 24h" bare:"ms" upstream:"--cluster-timeout" about:"timeout of each MIGRATE command"`
 	ReplyTimeout time.Duration    `toml:"reply_timeout" range:"1ms to 24h" about:"how long the migration tool waits for a reply; no limit by default"`

@@ -17,6 +17,8 @@ import (
 type Node struct {
 	Type        string `toml:"type" takes:"hardware" common:"true" also:"instance_type, node_type, machine_type, instance, sku" about:"node type, such as \"cache.r7g.large\", which sets cores, speed, memory, bandwidth and price; see simulate list node-types"`
 	MemoryLimit int64  `toml:"memory_limit" takes:"hardware" unit:"bytes" range:"0 or 2KiB to 1024TiB" upstream:"resources.limits.memory" about:"memory limit of the node's container; maxmemory defaults to 75% of it"`
+	// ResidentExcess is a measurement, like node.fork_stall, so a strategy that changes it asks another question.
+	ResidentExcess int64 `toml:"resident_excess" class:"assumption" takes:"environment" unit:"bytes" range:"0B to 1024TiB" also:"rss, used_memory_rss, fragmentation" upstream:"mem_fragmentation_bytes" about:"resident memory of each node beyond its data; a fixed amount that counts against memory_limit"`
 	node.Config
 
 	// Hardware is the catalog entry for Type, or nil if Type is empty. Its figures have

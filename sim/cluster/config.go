@@ -49,6 +49,8 @@ type Config struct {
 	StopAt sim.Time
 	// MemoryLimit is the memory of each node's container in bytes, or 0. It only serves to judge the run.
 	MemoryLimit int64
+	// ResidentExcess is the bytes of that memory that each node needs for something other than data.
+	ResidentExcess int64
 
 	// KeyRates describes the traffic before the run, which decides what caches start with. It may be nil.
 	KeyRates cache.KeyRates

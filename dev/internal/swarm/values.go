@@ -13,6 +13,7 @@ var Examples = map[string][]string{
 	"prices.machine":             {`"$0.206/h"`},
 	"prices.core":                {`"$25/month"`},
 	"prices.memory":              {`"$3.5/month"`},
+	"node.resident_excess":       {`"1MB"`, `"3GiB"`, `"5GiB"`},
 	"node.memory_limit":          {`"4GiB"`},
 	"prices.cross_zone_transfer": {`"$0.01/GB"`},
 	"node.type":                  {`"cache.r7g.large"`, `"cache.t4g.micro"`, `"highmem-medium"`},

@@ -146,12 +146,23 @@ func mostEvictedNeeded(q *query) (keys float64) {
 	return math.Ceil(keys)
 }
 
-// FullestContainer returns the node whose data and copy-on-write memory add up to the most, and both amounts in
-// bytes. If the nodes fork by themselves, their next fork counts whether or not the run reaches it.
-func (r *Run) FullestContainer() (node int, data, copied float64) {
+// A Container holds the bytes that count against the memory limit of a node.
+type Container struct {
+	Node   int
+	Data   float64
+	Excess float64 // see [cluster.Config.ResidentExcess]
+	Copied float64 // copy-on-write memory
+}
+
+// Bytes returns the memory that c needs.
+func (c Container) Bytes() float64 { return c.Data + c.Excess + c.Copied }
+
+// FullestContainer returns the container that needs the most memory. If the nodes fork by themselves, their next fork
+// counts whether or not the run reaches it.
+func (r *Run) FullestContainer() (fullest Container) {
 	c := &r.cl.Config
 	if c.MemoryLimit == 0 || c.Node.Maxmemory == 0 {
-		return 0, 0, 0
+		return fullest
 	}
 	var writes []float64
 	if c.Node.Forks() && c.SustainedRates != nil {
@@ -162,11 +173,17 @@ func (r *Run) FullestContainer() (node int, data, copied float64) {
 		if len(writes) > 0 {
 			own = max(own, n.ProjectCopyOnWrite(writes))
 		}
-		if used := max(r.nodes.memory(i), r.projections[i].used); used+float64(own) > data+copied {
-			node, data, copied = i, used, float64(own)
+		container := Container{
+			Node:   i,
+			Data:   max(r.nodes.memory(i), r.projections[i].used),
+			Excess: float64(c.ResidentExcess),
+			Copied: float64(own),
+		}
+		if container.Bytes() > fullest.Bytes() {
+			fullest = container
 		}
 	}
-	return node, data, copied
+	return fullest
 }
 
 // BufferGrowth returns the rate, in bytes per second, at which the output buffers of node i grow

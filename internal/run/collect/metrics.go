@@ -565,8 +565,7 @@ var evaluations = map[metric.ID]evaluation{
 		return largest(q.nodes.each(func(i int) float64 { return float64(q.nodes.usage(i).CopyOnWriteMax) }))
 	}},
 	metric.MemoryContainerMax: {value: func(q *query) float64 {
-		_, data, copied := q.run.FullestContainer()
-		return ratio(data+copied, float64(q.cl.Config.MemoryLimit))
+		return ratio(q.run.FullestContainer().Bytes(), float64(q.cl.Config.MemoryLimit))
 	}},
 	metric.OutputBuffersMax: {value: func(q *query) float64 {
 		return largest(q.nodes.each(func(i int) float64 { return float64(q.nodes.usage(i).OutputBufferMax) }))

@@ -31,10 +31,10 @@ var (
 
 	_ = define(Rule{
 		Name:    rule.CopyOnWrite,
-		Title:   "copy-on-write memory",
+		Title:   "container memory",
 		Area:    result.NodeMemory,
 		Metrics: metric.About(metric.AboutContainer),
-		Doc:     "a node's data and the pages that it copies during a snapshot use too much of its container's memory",
+		Doc:     "a node's data, other resident memory and copy-on-write pages use too much of its container's memory",
 	}, detectCopyOnWrite)
 
 	_ = define(Rule{
@@ -176,12 +176,12 @@ func detectOutOfMemory(p *pass) {
 }
 
 func detectCopyOnWrite(p *pass) {
-	i, data, copied := p.FullestContainer()
-	limit := float64(p.cl.Config.MemoryLimit)
-	if data+copied > limit || p.missedOn(metric.MemoryContainerMax) != nil {
-		p.report(result.Failing, refs(p.nodeRef(i)),
-			"%s holds %s of data and copies %s during a snapshot, in a container of %s",
-			p.name(i), size("data", data), size("copied", copied), size("limit", limit))
+	c, limit := p.FullestContainer(), float64(p.cl.Config.MemoryLimit)
+	if c.Bytes() > limit || p.missedOn(metric.MemoryContainerMax) != nil {
+		p.report(result.Failing, refs(p.nodeRef(c.Node)), "%s holds %s of data", p.name(c.Node), size("data", c.Data)).
+			add(c.Excess > 0, " and %s of other resident memory", size("excess", c.Excess)).
+			add(c.Copied > 0, " and copies %s during a snapshot", size("copied", c.Copied)).
+			add(true, ", in a container of %s", size("limit", limit))
 	}
 }
 

@@ -49,6 +49,7 @@ func TestQuestion(t *testing.T) {
 		`node.costs = { speed = 2, commands.eval = "1ms", profile = "network" }`: "",
 
 		`node.costs.commands.get = "1us"`: "other-assumption node.costs.commands.get 0",
+		`node.resident_excess = "1GB"`:    "other-assumption node.resident_excess 0",
 		`node.fork_per_gib = "1ms"`:       "other-assumption node.fork_per_gib 0",
 
 		`workload.reads.arrivals = "constant"`:                        "other-load reads 1",

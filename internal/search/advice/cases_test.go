@@ -199,6 +199,10 @@ workload.w = { kind = "keys", keys = "k:%d", count = 200_000, prefill = 0, value
 	"new keys that fit in more memory": {isQuick: true, works: "more-memory", file: standalone + `node.maxmemory = "7MB"
 workload.w = { kind = "keys", keys = "k:%d", count = 1200, prefill = 0.3, value_size = "10KB", rate = "100/s",
 	mix.set = 1 }`},
+	// More shards cannot help, because each has the excess.
+	"resident memory beyond the container": {isQuick: true, works: "more-memory", never: "smaller-nodes",
+		file: second + light + `cluster.extra_data = "3GB"
+node = { memory_limit = "2GB", resident_excess = "20GB" }`},
 	"keys that fit on a larger node": {
 		isQuick: true,
 		works:   "larger-node",

@@ -343,6 +343,11 @@ var smallCases = []reviewCase{
 		`prices={ machine = "", core = "$25/month", memory = "$3/month" }`,
 		"node.cpu_limit=2", "node.memory_limit=16GiB", "cluster.extra_data=10GB",
 	}},
+	// Each pod needs 4 GiB besides its third of 10 GB, which is 3.1 GiB. More shards would each need that too.
+	{name: "pods with resident memory", plan: "3+1 of 0.5-core, 8 GiB pods", set: []string{
+		`prices={ machine = "", core = "$25/month", memory = "$3/month" }`,
+		"node.cpu_limit=2", "node.memory_limit=16GiB", "cluster.extra_data=10GB", "node.resident_excess=4GiB",
+	}},
 	{name: "consumers grow with the load", options: Options{Load: 2}, plan: "3+1",
 		text: `workload.jobs = { preset = "sidekiq", rate = "10/s", consumers = 4, processing_time = "250ms" }`,
 		set:  []string{"client.timeout=1s", "client.refresh_interval=500ms"}},

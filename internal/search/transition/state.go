@@ -101,6 +101,17 @@ func (s *state) describe() result.ClusterState {
 	return result.ClusterState{Design: s.trial.Settings().Design(), Use: s.use}
 }
 
+// containerUse returns the data and the resident excess of the fullest node, as a share of node.memory_limit. It is 0
+// without that limit.
+func (s *state) containerUse() float64 {
+	n := &s.trial.Settings().Node
+	if n.MemoryLimit == 0 {
+		return 0
+	}
+	data := float64(min(1, s.use[result.MemoryResource]) * float64(n.Maxmemory))
+	return (data + float64(n.ResidentExcess)) / float64(n.MemoryLimit)
+}
+
 // largest returns the most that any primary has of an amount that is given for each slot.
 func largest(amounts []int64, owners *slots.Table) int64 {
 	totals := make([]int64, slices.Max(owners[:])+1)

@@ -71,6 +71,7 @@ func Plan(ctx context.Context, l *lab.Lab, r Request) (*result.Transition, error
 	for _, resource := range result.NodeResources {
 		p.allowed[resource] = max(cmp.Or(r.Limits[resource], lab.Saturated), now.use[resource], last.use[resource])
 	}
+	p.allowedInContainer = max(1, now.containerUse(), last.containerUse())
 	out := &result.Transition{Provider: p.today.Settings().Provider(), Start: now.describe()}
 	for len(pending) > 0 {
 		i, next, err := p.choose(ctx, now, pending)
@@ -95,6 +96,8 @@ type planner struct {
 	layout        *layout                         // nil unless slots move between running nodes
 	allowed       map[result.NodeResource]float64 // the most that a state may use
 	withData      map[string]*state               // by a hash of what decides the contents of the slots
+
+	allowedInContainer float64 // the highest [state.containerUse] that a state may have
 }
 
 // An end is today's cluster or the target.
@@ -151,7 +154,7 @@ func (p *planner) excess(s *state) (most float64) {
 	for _, resource := range result.NodeResources {
 		most = max(most, s.use[resource]/p.allowed[resource])
 	}
-	return most
+	return max(most, s.containerUse()/p.allowedInContainer)
 }
 
 // exceeded returns a resource of which s uses more than is allowed, or "" if there is none.
@@ -164,6 +167,9 @@ func (p *planner) exceeded(s *state) result.NodeResource {
 		if allowed := p.allowed[resource]; s.use[resource] > min(noise*allowed, max(1, allowed)) {
 			return resource
 		}
+	}
+	if s.containerUse() > p.allowedInContainer {
+		return result.MemoryResource
 	}
 	return ""
 }

@@ -130,6 +130,10 @@ func TestOrder(t *testing.T) {
 		// The application usually changes first, but its larger values need the new nodes.
 		{"change that needs room", shop, "", "workload.app.total_size=70GB node.type=cache.r6g.2xlarge",
 			"machine, application", []float64{0.27, 0.55}},
+		// A primary's 7 MB become 14 MB. That is within maxmemory, but an old pod has only 12 MB beside the excess.
+		{"change that needs a larger container", selfHosted,
+			"node.memory_limit=40MB node.maxmemory=30MB node.resident_excess=28MB",
+			"workload.app.value_size=2000 node.memory_limit=60MB", "machine, application", nil},
 		// The first primary has too much data for a new pod, and the two hot keys need too much CPU for an old one.
 		{"no order fits", selfHosted + `workload.hot = { kind = "keys", keys = "{t%t}:%d", tags = 2, count = 2,
 			slots = [16100, 16300], rate = "500/s", mix = { get = 1 } }`,
