@@ -1,6 +1,7 @@
 package evidence
 
 import (
+	"errors"
 	"regexp"
 	"slices"
 	"strings"
@@ -87,6 +88,10 @@ func isSlowLog(w []string) bool {
 	return len(w) > 3 && isDigits(w[0]) && isDigits(w[1]) && len(w[1]) == 10 && isDigits(w[2]) && !isDigits(w[3])
 }
 
+// sizeLogName matches the types of Valkey's COMMANDLOG whose entries have bytes where those of SLOWLOG have
+// microseconds. Nothing in the reply tells them apart.
+var sizeLogName = regexp.MustCompile(`(?i)large[-_]re(ply|quest)`)
+
 // SlowCalls summarizes the SLOWLOG entries of one command.
 type SlowCalls struct {
 	Count       int     // number of entries
@@ -97,6 +102,10 @@ type SlowCalls struct {
 // parseSlowLog extracts the commands, times and first keys from a SLOWLOG GET reply. It ignores all
 // other arguments, since they may be user data.
 func (r *reader) parseSlowLog(words []string) error {
+	if r.sectionStart.inSizeLog {
+		return errors.New("the logs of large requests and replies have sizes, not times, and are not supported. " +
+			"Run COMMANDLOG GET 128 slow for slow commands, or valkey-cli --bigkeys for large values")
+	}
 	for ; len(words) > 3; words = words[1:] {
 		name := strings.ToLower(words[3])
 		if !isSlowLog(words) || IsApplicationCommand(name) && !IsBuiltIn(name) && !moduleCommand.MatchString(name) {

@@ -108,6 +108,8 @@ type position struct {
 	file    string
 	line    int
 	address string // node address from the preceding prompt, heading or command line; "" if there is none
+	// inSizeLog reports whether that line, or else the file's name, names a log of sizes; see [sizeLogName].
+	inSizeLog bool
 }
 
 func (p position) String() string { return fmt.Sprintf("%s:%d", p.file, p.line) }
@@ -157,6 +159,7 @@ func (e *Evidence) ReadFrom(file string, from io.Reader) error {
 		return fmt.Errorf("%s: %w", file, err)
 	}
 	r.expectLimitFiles(filepath.Base(file))
+	r.inSizeLog = sizeLogName.MatchString(filepath.Base(file))
 	if start, _ := in.Peek(len("VALKEY080")); snapshotStart.Match(start) {
 		e.reject(position{file: file, line: 1}, "this is a snapshot, which shows no load. "+runInfo)
 		return nil
@@ -259,6 +262,7 @@ func (r *reader) handleText(line []byte) {
 	case separates:
 		r.endSection()
 		r.address, r.recording, r.scrape = node, nil, (textScrape{})
+		r.inSizeLog = sizeLogName.Match(trimmed)
 		if hasInfoField(trimmed) {
 			// the line breaks were lost
 			r.handleRecord(trimmed)

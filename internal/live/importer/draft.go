@@ -49,6 +49,7 @@ type Draft struct {
 	settings         []setting         // of the servers
 	declared         map[string]string // scenario names of the commands that are not built in
 	extraData        int64             // bytes on all primaries that the workloads' keys do not account for
+	fullestData      float64           // bytes on the fullest simulated node; 0 before [Draft.MatchMemory]
 	// simulated version to use instead of the nodes' own; "" if theirs has all the commands
 	minVersion string
 	topology   Assessment // how well the primaries and their slots are known
@@ -289,6 +290,9 @@ func (d *Draft) writeCluster(p *document) {
 			"INFO: memory of the fullest node that the workloads' keys do not account for, scaled to all slots")
 	}
 	d.writeSettings(p, "node")
+	if excess := d.residentExcess(); excess > 0 {
+		p.set("node.resident_excess", excess, "INFO: used_memory_rss beyond the data; it counts against memory_limit")
+	}
 }
 
 // slotRanges returns each primary's slots in scenario syntax. A scenario needs an

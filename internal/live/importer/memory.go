@@ -29,6 +29,7 @@ func largestValue(bytes int64) int {
 const (
 	maxStoredKeys = 100_000_000_000
 	maxValueBytes = 512 << 20
+	maxNodeBytes  = 1 << 50
 )
 
 // minSpreadKeys is the number of keys that spread a load evenly over several primaries.
@@ -73,10 +74,15 @@ func (d *Draft) storedData() (keys, bytes float64) {
 		if i == 0 || w.Keys[0] != d.Workloads[i-1].Keys[0] { // Workloads that share keys are adjacent.
 			count := float64(w.Count)
 			keys += count
-			bytes += count * max(w.StoredSize, w.ValueSize*float64(max(1, w.Elements)))
+			bytes += count * w.valueBytes()
 		}
 	}
 	return keys, bytes
+}
+
+// valueBytes returns the size of the value of one key.
+func (w *Workload) valueBytes() float64 {
+	return max(w.StoredSize, w.ValueSize*float64(max(1, w.Elements)))
 }
 
 // MatchMemory adds the extra data with which the fullest simulated node uses as much memory as the
@@ -100,6 +106,7 @@ func (d *Draft) MatchMemory(used, slotShare float64) {
 		d.settings = slices.Delete(d.settings, i, i+1)
 		d.omitsMaxmemory = true
 	}
+	d.fullestData = used + slotShare*float64(d.extraData)
 	for _, n := range d.Primaries() {
 		// Every node has its part of the extra data, but only the fullest is known to have the used bytes.
 		actual, needed := n.Latest().DataMemory(), slotShare*float64(d.extraData)
@@ -116,4 +123,22 @@ func (d *Draft) MatchMemory(used, slotShare float64) {
 	if simulated, _ := d.storedData(); keys > 0 && simulated > max(2*keys, 100*minSpreadKeys) {
 		d.addDifference("the cluster had %s keys, but the scenario has %s", text.Integer(keys), text.Integer(simulated))
 	}
+}
+
+// residentExcess returns the bytes with which the fullest simulated node is as large as the largest real process. That
+// includes the real buffers, and data that the scenario lacks. It returns 0 if the excess is unknown or small.
+func (d *Draft) residentExcess() int64 {
+	const minBytes = 20e6 // An empty Valkey 9.1 has 13 MB.
+	var resident, data float64
+	for _, n := range d.Nodes {
+		if s := n.Latest(); s.Has("used_memory_rss") && s.Has("used_memory") {
+			resident = max(resident, s.Numbers["used_memory_rss"])
+			data = max(data, s.DataMemory())
+		}
+	}
+	excess := resident - min(data, cmp.Or(d.fullestData, data))
+	if excess < minBytes {
+		return 0
+	}
+	return int64(min(excess, maxNodeBytes))
 }

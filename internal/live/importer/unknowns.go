@@ -60,6 +60,11 @@ func (d *Draft) AssessKeys() Assessment {
 			// There is no other node to compare with.
 			a.Detail = "no source shows which keys get the load"
 			oneKey := patch.Set("keys", []string{unknownKey}).Under(patch.Workload(rest.Name))
+			if d.fullestData >= significantBytes { // The other keys are then idle, but still take memory.
+				_, bytes := d.storedData()
+				remaining := bytes - float64(rest.Count-1)*rest.valueBytes()
+				oneKey = oneKey.Set("cluster.extra_data", int64(max(0, d.fullestData-remaining)))
+			}
 			a.Cases = []result.Case{
 				{Name: "all keys are equally popular"}, {Name: "one key gets the load", Set: oneKey},
 			}

@@ -151,6 +151,9 @@ var singleFiles = map[string]struct {
 		im.wantNear("share of PUBLISH", im.share("publish"), 0.9)
 	}},
 	"replicas-in-info": {false, func(im *imported) { im.want("replicas", im.settings.Cluster.Topology().Replicas, 2) }},
+	"resident-memory": {false, func(im *imported) {
+		im.wantText("8.24 GB is resident", "resident_excess = 4240000000 ")
+	}},
 	"scan-drops-llen": {true, func(im *imported) {
 		im.wantNear("load", im.rate(), 20_500)
 		im.wantNear("share of LLEN", im.share("llen"), 20_000.0/20_500)
@@ -177,8 +180,9 @@ var busyFiles = []string{"active-time", "bus-buffers", "module-as-get", "publish
 
 // refusedFiles holds the other files in testdata/single, with patterns for their errors.
 var refusedFiles = map[string][]string{
-	"dragonfly":     {"Dragonfly with 8 threads, which is not simulated"},
-	"memtier-table": {`memtier_benchmark.* --json-out-file.* preset = "memtier"`, "!cluster nodes"},
+	"dragonfly":       {"Dragonfly with 8 threads, which is not simulated"},
+	"large-reply-log": {"sizes, not times.* COMMANDLOG GET 128 slow"},
+	"memtier-table":   {`memtier_benchmark.* --json-out-file.* preset = "memtier"`, "!cluster nodes"},
 }
 
 func TestSingleFiles(t *testing.T) {
