@@ -84,8 +84,11 @@ func describeMissingRecoveries(s *result.StrategyChanges) (descriptions []string
 		if r.After.Unserved {
 			cause = "slots stay unserved (see cluster.replicas, zones and node_timeout)"
 		}
-		descriptions = append(descriptions, fmt.Sprintf("after the loss of a %s, neither version recovers within %s: %s",
-			r.Loss, text.Seconds(min(r.Before.Seconds, r.After.Seconds)), cause))
+		descriptions = append(
+			descriptions,
+			fmt.Sprintf("after the loss of a %s, neither version recovers within %s: %s",
+				r.Loss, text.Seconds(min(r.Before.Seconds, r.After.Seconds)), cause),
+		)
 	}
 	return descriptions
 }

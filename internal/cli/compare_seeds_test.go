@@ -105,8 +105,24 @@ workload.app = { kind = "keys", keys = "k:%d", count = 1000, rate = "24k/s" }
 		suspected := 0
 		for seed := 1; seed < 200; seed += 40 {
 			dir := t.TempDir()
-			c := decode[result.Changes](t, call("compare", "--no-failures", "--format", "json", "--seed", fmt.Sprint(seed),
-				write(t, dir, "a.toml", test.before), write(t, dir, "b.toml", edited(test.before, test.old, test.new))))
+			c := decode[result.Changes](
+				t,
+				call(
+					"compare",
+					"--no-failures",
+					"--format",
+					"json",
+					"--seed",
+					fmt.Sprint(seed),
+					write(
+						t,
+						dir,
+						"a.toml",
+						test.before,
+					),
+					write(t, dir, "b.toml", edited(test.before, test.old, test.new)),
+				),
+			)
 			if c.Seeds == 1 {
 				continue
 			}

@@ -52,7 +52,8 @@ func TestProvisional(t *testing.T) {
 	} {
 		seeds := len(test.after)
 		before := slices.Repeat([]float64{100}, seeds)
-		if got := m.Provisional(seeds).Values(metric.Comparison{}, false, before, test.after); got.Verdict != test.want {
+		if got := m.Provisional(seeds).
+			Values(metric.Comparison{}, false, before, test.after); got.Verdict != test.want {
 			t.Errorf("%s: got %s, want %s", test.name, got.Verdict, test.want)
 		}
 		if got := m.Values(metric.Comparison{}, false, before, test.after); got.Verdict != result.IsWorse {

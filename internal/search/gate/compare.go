@@ -231,7 +231,7 @@ func indexOfProblem(all []result.Diagnostic, d *result.Diagnostic) int {
 // frequency compares the share of the seeds that have d with its share before, when it was too rare to be reported.
 // It pairs the seeds by rank, so good and bad luck cancel out.
 func (k *comparer) frequency(d *result.Diagnostic, before *result.Strategy) compare.Change {
-	const tooRare = 0.2 // A smaller rise cannot be confirmed with the seeds that are added.
+	const tooRare = 0.2 // A smaller rise is too often chance to be worth more seeds.
 	occurrences := func(seeds int) []float64 {
 		all := make([]float64, before.Seeds)
 		for i := range seeds {
