@@ -75,7 +75,7 @@ func describeUnfinished(u result.Ref) string {
 	case result.NodeRef:
 		return "the resync of " + u.Name
 	case result.RoundRef:
-		return "a round of " + u.Name + " after the last step or event"
+		return "a round of " + u.Name + " after the load has risen"
 	case result.ExpiryRef:
 		return "the expiry of the keys of " + u.Name
 	}

@@ -42,7 +42,7 @@ func explainMiss(m result.Miss) string {
 	for _, u := range m.Unfinished {
 		parts = append(parts, describeUnfinished(u))
 	}
-	reason := "the run never reaches all that the file describes for " + text.List(parts)
+	reason := "the run ends too early for " + text.List(parts)
 	if parts == nil {
 		reason = `the run does not confirm the miss that expect = "miss" declares`
 	}

@@ -152,7 +152,7 @@ const (
 	LoadRef     RefKind = "load" // 90% of every workload's operations; only in a [Suspect]
 
 	// These are only in an [Unfinished].
-	RoundRef  RefKind = "round"  // a round of the named job after the last change of the load or the cluster
+	RoundRef  RefKind = "round"  // a round of the named job after the last rise of the load
 	ExpiryRef RefKind = "expiry" // the first expiry of the keys that the named setting fills at once
 )
 

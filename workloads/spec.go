@@ -98,7 +98,7 @@ type Spec struct {
 	Format    recording.Format  `toml:"format" choices:"monitor, csv" about:"file format, either redis-cli monitor output or CSV; detected automatically by default"`
 	Commands  map[string]string `toml:"commands" about:"maps unknown commands to simulated ones or to \"skip\", such as { \"json.get\" = \"get\", \"bf.add\" = \"skip\" }"`
 	Speed     float64           `toml:"speed" class:"question/rate" range:"0.000001 to 1000000" about:"replay speed, 1 by default; 2 replays twice as fast as recorded"`
-	From      *time.Duration    `toml:"from" about:"burst: time of the first one (default: one interval, or the peak in a shorter run); recorded: offset at which the replay starts"`
+	From      *time.Duration    `toml:"from" about:"burst: time of the first one (default: one interval, or the warm-up in a shorter run); recorded: offset at which the replay starts"`
 	For       time.Duration     `toml:"for" range:"above 0" about:"length of the recording to replay; by default, the rest of the file"`
 	Loop      bool              `toml:"loop" about:"restart the replay when it ends"`
 

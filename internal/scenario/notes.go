@@ -146,9 +146,9 @@ func (s *Settings) workloadNotes(i int) (notes []string) {
 	} else if w.Kind.Info().Periodic && w.From != nil && s.firstMeasuredRound(w) >= run {
 		note("workload."+w.Name+".from", "no burst starts after the warm-up, so none is judged. Set from = %q",
 			s.Warmup.String())
-	} else if w.From != nil && w.Every.Mean() >= run && *w.From > s.Warmup && *w.From == s.highestLoadAt() {
-		notes = append(notes, fmt.Sprintf("workload.%s: the job starts at %v, when the load is highest. "+
-			"Set from to choose another time", w.Name, *w.From))
+	} else if w.IsDaily() && w.From != nil && *w.From == s.Warmup && s.LoadRisesAt() != sim.Never {
+		notes = append(notes, fmt.Sprintf("workload.%s: the job starts at %v, before the load rises. "+
+			"If it can run at the peak, set from", w.Name, *w.From))
 	}
 	if w.BuffersWrites() && (w.BatchSize() > 1 || w.Copies > 1) {
 		notes = append(notes, "workload."+w.Name+": writes to several keys or copies are sent at once, because only "+

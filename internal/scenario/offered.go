@@ -149,11 +149,12 @@ func (s *Settings) FlushedBy(w *Workload) time.Duration {
 }
 
 // ExpiredBy returns the time since the start of a run by which the keys that origin.fill_time writes together have
-// had their mean TTL, and the effect has shown. It returns 0 if there are no such keys.
+// had their mean TTL, and the effect has shown. It returns 0 if there are no such keys, or if they are spread over a
+// whole TTL, as in the long run.
 func (s *Settings) ExpiredBy() time.Duration {
 	const effect = time.Second
 	o := &s.Origin
-	if !o.Enabled() || o.StartsEmpty() || o.FillTime == 0 || o.TTL.IsZero() {
+	if !o.Enabled() || o.StartsEmpty() || o.FillTime == 0 || o.FillTime >= o.TTL.Mean() {
 		return 0
 	}
 	return time.Duration(sim.Time(o.FillTime).Add(o.TTL.Mean()).Add(effect))
@@ -237,12 +238,7 @@ func (s *Settings) scheduledRates() (times []time.Duration, rates []float64) {
 		}
 	}
 	slices.Sort(times)
-	return times, s.scheduledRatesAt(times)
-}
-
-// scheduledRatesAt returns the total rate of the workloads with steps or a ramp at each of the given times.
-func (s *Settings) scheduledRatesAt(times []time.Duration) []float64 {
-	rates := make([]float64, len(times))
+	rates = make([]float64, len(times))
 	for i := range s.Workloads {
 		if w := &s.Workloads[i]; w.HasSchedule() {
 			for j, at := range times {
@@ -250,33 +246,13 @@ func (s *Settings) scheduledRatesAt(times []time.Duration) []float64 {
 			}
 		}
 	}
-	return rates
+	return times, rates
 }
 
 // BusiestTime returns the first measured time at which the total rate is highest, since the start of the run.
 func (s *Settings) BusiestTime() time.Duration {
 	times, rates := s.scheduledRates()
 	return times[slices.Index(rates, slices.Max(rates))]
-}
-
-// highestLoadAt is like [Settings.BusiestTime], but looks beyond the end of the run, which may yet be extended.
-func (s *Settings) highestLoadAt() time.Duration {
-	if s.HoldPeak {
-		return s.Warmup
-	}
-	times := []time.Duration{s.Warmup}
-	for i := range s.Workloads {
-		w := &s.Workloads[i]
-		for _, step := range w.Steps {
-			times = append(times, max(s.Warmup, step.At))
-		}
-		if r := w.Ramp; r != nil {
-			times = append(times, max(s.Warmup, r.From), max(s.Warmup, r.From+r.Over.Mean()))
-		}
-	}
-	slices.Sort(times)
-	rates := s.scheduledRatesAt(times)
-	return times[max(0, slices.Index(rates, slices.Max(rates)))] // The rates may not have been validated yet.
 }
 
 // PeakWindow returns the longest period in which the total rate of the workloads with steps or a ramp is within 5%

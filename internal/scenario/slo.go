@@ -51,10 +51,14 @@ func (l *loader) slo(extra []string) {
 func (s *Settings) PeakObjectives(limits []threshold.Threshold) (all []threshold.Threshold) {
 	peak, hasSchedule := s.PeakWindow()
 	jobs := s.jobWindows()
+	happens := func(e fault.Event) bool { return !e.When.Never() }
 	for _, t := range limits {
 		q := t.Quantity
 		if t.IsDefault || !q.Metric.Info().AcceptsWindow() || q.HasWindow() {
 			continue
+		}
+		if q.Metric == metric.ErrorsRate && slices.ContainsFunc(s.Events, happens) {
+			t.Quantity.OutsideOutages = true // A budget for the whole run is meant to absorb them.
 		}
 		isDiluted := q.Metric.Info().IsDiluted
 		if hasSchedule && (isDiluted || q.IsUtilization) {

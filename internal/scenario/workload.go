@@ -251,13 +251,13 @@ func (b *binder) checkLoad(t *value, w *Workload) {
 	}
 }
 
-// checkJob validates a periodic workload, and moves a burst that the run would miss to its highest load.
+// checkJob validates the settings of a periodic workload, and moves a burst that the run would miss into it.
 func (b *binder) checkJob(t *value, w *Workload, s *Settings) {
 	for _, key := range closedLoopKeys {
 		b.failIf(t.has(key) && !t.has("workers"), t.at(key), "requires workers. Set workers = 1, for example")
 	}
 	if w.From == nil && w.Every.Mean() >= s.runTime() {
-		w.From = new(s.highestLoadAt())
+		w.From = new(s.Warmup)
 	}
 }
 

@@ -8,7 +8,6 @@ import (
 	"hotslot/result"
 	"hotslot/sim"
 	"hotslot/sim/client"
-	"hotslot/sim/clientstats"
 	"hotslot/sim/cluster"
 	"hotslot/sim/network"
 	"hotslot/workloads"
@@ -71,23 +70,23 @@ func (r *Run) job(i int) *result.Job {
 	}
 }
 
-// OverrunningJobs returns the indexes of the workloads whose workers fall behind their bursts.
+// OverrunningJobs returns the indexes of the workloads whose workers never finish a burst before the next one is due,
+// or are more than a whole burst behind when the run ends.
 func (r *Run) OverrunningJobs() (all []int) {
+	const margin = 1.05 // A job that is spread over its whole interval ends just after it.
 	for i, w := range r.clients.workloads {
-		if bursts := r.clients.groups[i].job; bursts != nil && w.Spec.Workers > 0 && overruns(bursts, w.Spec) {
+		bursts := r.clients.groups[i].job
+		if bursts == nil || w.Spec.Workers == 0 {
+			continue
+		}
+		every := w.Spec.Every.Mean()
+		isAlwaysLate := bursts.OnTime == 0 &&
+			max(bursts.Longest, bursts.InProgress()).Seconds() > margin*every.Seconds()
+		if isAlwaysLate || bursts.InProgress() > 2*every {
 			all = append(all, i)
 		}
 	}
 	return all
-}
-
-// overruns reports whether a job never finishes a burst before the next one is due, or is more than a whole burst
-// behind when the run ends.
-func overruns(bursts *clientstats.JobRecorder, spec *workloads.Spec) bool {
-	const margin = 1.05 // A job that is spread over its whole interval ends just after it.
-	every := spec.Every.Mean()
-	isAlwaysLate := bursts.OnTime == 0 && max(bursts.Longest, bursts.InProgress()).Seconds() > margin*every.Seconds()
-	return isAlwaysLate || bursts.InProgress() > 2*every
 }
 
 // longTermWeights returns the weights that convert the traffic in w to a mean over the whole interval of each periodic

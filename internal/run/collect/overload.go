@@ -28,7 +28,7 @@ func (cs *clientStats) growingWriteQueue() (n int) {
 		}
 		spec := cs.workloads[w.Number/workloads.MaxLoads].Spec
 		isQueued := w.Buffer.Rate > 0 && layer.BufferedWrites(w.Number) > 0
-		if isQueued && (spec.MeanBurstRate() > w.Buffer.Rate || overruns(cs.cl.Recorders[i].Job, spec)) {
+		if isQueued && spec.MeanBurstRate() > w.Buffer.Rate {
 			n += max(1, layer.QueuedWrites(w.Number))
 		}
 	}
@@ -105,7 +105,8 @@ func (r *Run) backlogGrowsSince(of *group, from sim.Time) bool {
 	g.recorders = slices.DeleteFunc(slices.Clone(g.recorders), isClosedLoop)
 	first, _ := span.Between(from, span.To)
 	started, inFlight := float64(g.started(from, span.To)), g.inFlight(span)
-	running := g.runsAtOnce(started / span.To.Sub(from).Seconds())
+	finalRate := float64(g.started(span.To.Add(-span.Bucket), span.To)) / span.Bucket.Seconds()
+	running := g.runsAtOnce(max(started/span.To.Sub(from).Seconds(), finalRate))
 	for i := range inFlight {
 		inFlight[i] = max(0, inFlight[i]-running)
 	}

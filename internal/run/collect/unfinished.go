@@ -26,10 +26,10 @@ func (r *Run) unfinished() (all []result.Unfinished) {
 			all = append(all, result.Unfinished{Subject: result.Ref{Kind: kind, Name: name}, UntilS: until})
 		}
 	}
-	from, change := r.needsTrafficFrom(), r.lastChange()
+	from, rise := r.needsTrafficFrom(), r.lastRise()
 	for i, w := range r.clients.workloads {
 		add(result.WorkloadRef, w.Spec.Name, max(r.timeForWorkload(i), r.timeForOperation(i, from)))
-		all = append(all, r.laterRound(i, change)...)
+		all = append(all, r.laterRound(i, rise)...)
 	}
 	for i, e := range r.cl.Config.Events {
 		if !e.IsRepeat {
@@ -44,16 +44,16 @@ func (r *Run) unfinished() (all []result.Unfinished) {
 	return append(all, r.unsentCommands()...)
 }
 
-// laterRound returns workload i if it is a job of which no whole round follows the last change. A job that repeats is
-// bound to meet the state in which the run ends, however it is timed.
-func (r *Run) laterRound(i int, change sim.Time) []result.Unfinished {
+// laterRound returns workload i if it is a job of which no whole round follows the last rise of the load. A job that
+// repeats is bound to meet the final load, however it is timed.
+func (r *Run) laterRound(i int, rise sim.Time) []result.Unfinished {
 	const longestWait = time.Minute // for the next round
 	spec, bursts := r.clients.workloads[i].Spec, r.clients.groups[i].job
 	if bursts == nil || spec.IsDaily() {
 		return nil
 	}
 	first, _ := bursts.Progress(r.cl.Span.From)
-	due, done := bursts.Progress(change)
+	due, done := bursts.Progress(rise)
 	judged := due.Add(min(result.JobStart, spec.Every.Mean())) // see jobStarts
 	if due <= first || done == 1 && judged <= r.cl.Span.To {   // The first round is needed in any case.
 		return nil
@@ -69,26 +69,10 @@ func (r *Run) laterRound(i int, change sim.Time) []result.Unfinished {
 	return []result.Unfinished{u}
 }
 
-// lastChange returns the time from which every workload has at least its final rate, and every event has taken
-// effect, up to the end of the run. A fault that is undone counts, because the roles and the clients' routes may not
-// return to what they were. The repeats of a fault do not, and neither does an event that only blocks a node.
-func (r *Run) lastChange() (last sim.Time) {
+// lastRise returns the time from which every workload has at least its final rate, up to the end of the run.
+func (r *Run) lastRise() (last sim.Time) {
 	for _, w := range r.clients.workloads {
 		last = max(last, w.Spec.ReachesFinalRateAt())
-	}
-	outages := r.outages()
-	for i := range r.cl.Config.Events {
-		e, due := &r.cl.Config.Events[i], r.cl.Faults.DueTimes[i]
-		if due == sim.Never || e.IsRepeat || e.Do.Has(fault.Blocks) {
-			continue
-		}
-		last = max(last, due.Add(e.For))
-		if g := r.timeline.migrationOf(e.Name); g != nil && g.Ended != sim.Never {
-			last = max(last, g.Ended)
-		}
-		if j := slices.IndexFunc(outages, func(o outage) bool { return o.to > due }); j >= 0 && !outages[j].ongoing {
-			last = max(last, outages[j].to)
-		}
 	}
 	return min(last, r.cl.Span.To)
 }
