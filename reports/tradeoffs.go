@@ -91,7 +91,7 @@ func formatTradeOff(c result.TradeOff) string {
 	case result.IOThreads:
 		return "+" + text.Plural(n, "I/O thread") + " per node"
 	case result.ClientProcesses:
-		return "+" + number + " client processes"
+		return "+" + text.Plural(n, "client process")
 	case result.CommandsPerOperation:
 		return text.Plural(n, "command") + " per operation"
 	case result.CommandsPerRead:

@@ -85,7 +85,7 @@ func (k Kind) Accepts(setting string) bool { return slices.Contains(k.Info().Set
 // Groups of settings that several kinds accept.
 const (
 	commonSettings = `kind purpose preset value_size stored_size elements type grows distinct_integers prefill
-		wait_replicas flush_interval flush_count queue_rate zone read_from cache basis_name`
+		wait_replicas flush_interval flush_count queue_rate processes zone read_from cache basis_name`
 	patternSettings    = "keys count tags slots shards spread same_slot"
 	rateSettings       = "rate arrivals steps ramp on_off"
 	workerSettings     = "workers think_time pipeline"

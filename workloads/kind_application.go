@@ -10,7 +10,7 @@ import (
 const KindApplication Kind = "application"
 
 // InheritedSettings lists the settings that an application passes on to its workloads.
-const InheritedSettings = "purpose wait_replicas zone read_from cache " + splitSettings
+const InheritedSettings = "purpose wait_replicas processes zone read_from cache " + splitSettings
 
 var applicationInfo = KindInfo{
 	Name:        KindApplication,

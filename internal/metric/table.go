@@ -375,7 +375,7 @@ var (
 	ClientUtilization = define(Info{
 		Name: "client.utilization", Label: "CPU of the clients",
 		Topic: AboutClients, Unit: Share, IsUtilization: true, Compare: inPoints,
-		Description: "CPU utilization of the client processes",
+		Description: "CPU utilization of the client processes; if workloads have their own, that of the busiest group",
 	})
 	ProxyConnections = define(Info{
 		Name: "proxy.connections", Label: "highest number of connections from the proxy to any one node",

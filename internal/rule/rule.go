@@ -79,6 +79,7 @@ var (
 	ResyncLoop        = declare("resync-loop")
 	RetryStorm        = declare("retry-storm")
 	RoundTrips        = declare("round-trips")
+	SharedPool        = declare("shared-pool")
 	ShortTimeout      = declare("short-timeout")
 	SlotUnassigned    = declare("slot-unassigned")
 	SlowCommand       = declare("slow-command")

@@ -133,7 +133,7 @@ func (s *Settings) BufferFillTime(w *Workload) time.Duration {
 	seconds := w.FlushInterval.Seconds()
 	if rate := s.InitialRate(w); w.FlushCount > 0 && rate > 0 && w.Recording == nil {
 		members := float64(w.StoredKeys()) * float64(max(1, w.Elements))
-		seconds = min(seconds, float64(float64(w.FlushCount-1)*members*float64(s.Client.Processes))/rate)
+		seconds = min(seconds, float64(float64(w.FlushCount-1)*members*float64(s.ProcessesOf(w)))/rate)
 	}
 	return time.Duration(seconds * float64(time.Second))
 }

@@ -499,6 +499,7 @@ func (b *binder) settings(tree *value) Settings {
 	b.applyMemoryLimit(tree, &s)
 	b.applyPrices(tree, &s)
 	b.applyPortions(tree.at("workload"), &s)
+	b.numberProcesses(tree.at("workload"), &s)
 	for i := range s.Workloads {
 		w := &s.Workloads[i]
 		w.FormerTTL = w.TTL

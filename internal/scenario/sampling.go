@@ -215,10 +215,10 @@ func (s *Settings) distortionOf(group []*Workload) Distortion {
 		if !w.TTL.IsZero() {
 			expired = max(expired, run/w.TTL.Mean().Seconds())
 		}
-		buffered := s.PeakRate(w) * w.FlushInterval.Seconds() / float64(s.Client.Processes)
+		buffered := s.PeakRate(w) * w.FlushInterval.Seconds() / float64(s.ProcessesOf(w))
 		cached := float64(s.CacheOf(w).Entries)
 		if ttl := s.CacheOf(w).TTL.Mean().Seconds(); ttl > 0 { // A process caches only what it reads in that time.
-			cached = min(cached, traffic.reads*ttl/float64(s.Client.Processes))
+			cached = min(cached, traffic.reads*ttl/float64(s.ProcessesOf(w)))
 		}
 		inClients = max(inClients, buffered, cached+float64(s.Proxy.Cache.Entries))
 	}

@@ -113,7 +113,7 @@ func (s *Settings) MissingTarget(p fault.Selector) string {
 	case fault.AtSentinel, fault.AtSentinels:
 		what, count = "sentinel", c.NumSentinels()
 	case fault.AtClient:
-		what, count = "client", s.Client.Processes
+		what, count = "client", s.AllProcesses()
 	case fault.AtProxy:
 		what, count = "proxy", s.Proxy.Pods
 	case fault.AtZone:

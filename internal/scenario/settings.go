@@ -16,6 +16,7 @@ import (
 	"hotslot/sim/pubsub"
 	"hotslot/sim/sentinel"
 	"hotslot/sim/slots"
+	"hotslot/sim/wire"
 	"hotslot/workloads"
 )
 
@@ -119,7 +120,11 @@ type Workload struct {
 	HoldTime   time.Duration    `toml:"hold_time" about:"how long a worker holds a lock before it releases it; 0 means that someone else holds it for the whole run"`
 	RetryDelay sim.Distribution `toml:"retry_delay" about:"how long a worker that finds a lock taken waits before it tries again; defaults to think_time; can be a distribution"`
 
-	Zone *int `toml:"zone" about:"run the workload only in the client processes in this zone; all zones by default"`
+	Processes int  `toml:"processes" range:"0 to 10000" about:"client processes that run only this workload, in addition to client.processes and with the same settings; 0 uses the shared ones"`
+	Zone      *int `toml:"zone" about:"run the workload only in the client processes in this zone; all zones by default"`
+
+	// own numbers the Processes. Workloads that inherit that setting from the same table have the same range.
+	own wire.ProcessRange
 }
 
 // BuffersWrites reports whether the clients acknowledge the writes of w before they send them.

@@ -165,7 +165,7 @@ func (s *Settings) estimateMemory() (m memoryEstimate) {
 		if s.Proxy.Pods > 0 {
 			ends = 1 // clients connect to a single proxy address
 		}
-		m.conns = float64(c.Processes) * float64(each) * ends * 160
+		m.conns = float64(s.AllProcesses()) * float64(each) * ends * 160
 		if !c.Pipelined { // Shared connections have state only while they are in use.
 			m.conns *= (90 + float64(ends*70)) / 160
 		}

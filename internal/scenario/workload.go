@@ -378,19 +378,9 @@ func (b *binder) checkWrites(t *value, w *Workload, s *Settings) {
 		"no primary has %d replicas, so WAIT never succeeds. Lower it or raise cluster.replicas",
 		w.WaitReplicas)
 	b.failIf(w.HasMissingKeys() && !c.Gossip && !w.hasConsumers(), t.at(w.missingKeysSetting()), needsGossip)
-	b.failIf(w.Zone != nil && !slices.ContainsFunc(processZones(&s.Client),
-		func(zone int) bool { return zone == *w.Zone }),
-		t.at("zone"), "no client process runs in this zone. Add the zone to client.zones")
+	b.checkZone(t.at("zone"), w, s)
 	b.failIf(c.Kind == KindClientSharded && w.Split == client.SplitNone, t.at("split"),
 		"with client-side sharding, a command cannot span servers. Use %q", client.SplitSlot)
-}
-
-// processZones returns the zones that contain client processes.
-func processZones(c *client.Config) (zones []int) {
-	for process := range min(c.Processes, max(1, len(c.Zones))) {
-		zones = append(zones, c.Zone(process))
-	}
-	return zones
 }
 
 // sameKeys reports whether two workloads have the same keys.

@@ -90,6 +90,7 @@ type Env struct {
 	Actor sim.ActorID
 
 	Processes int
+	Reserved  int // processes, counted from the last, that run only the workloads which are assigned to them
 	Keys      int // keys are numbered from 0 to Keys-1
 	Seed      uint64
 	Span      clientstats.Span
@@ -132,7 +133,7 @@ func NewLayer(cfg *Config, origin Origin, env Env) *Layer {
 	if origin.Enabled() {
 		l.db = newDatabase(origin, env.Seed, env.Span)
 	}
-	shared := l.addLocal(Scope{Config: cfg, Keys: env.Keys})
+	shared := l.addLocal(Scope{Config: cfg, Keys: env.Keys}, wire.ProcessRange{Count: env.Processes - env.Reserved})
 	for workload := range l.byWorkload {
 		l.byWorkload[workload] = shared
 	}

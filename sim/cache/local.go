@@ -1,6 +1,7 @@
 package cache
 
 import (
+	"cmp"
 	"slices"
 
 	"hotslot/sim"
@@ -14,30 +15,34 @@ type Scope struct {
 	Keys     int      // number of keys from FirstKey on
 }
 
-// A local is one local cache, of which every process has an instance.
+// A local is one local cache. Every process has an instance, but only those in processes use theirs.
 type local struct {
-	cfg     *Config
-	stores  []*store       // indexed by process; nil if cfg.Entries is 0
-	flights []singleFlight // indexed by process
+	cfg       *Config
+	processes wire.ProcessRange
+	stores    []*store       // indexed by process; nil if cfg.Entries is 0
+	flights   []singleFlight // indexed by process
 }
 
-// Dedicate makes a workload read through a cache of its own instead of the shared one. Workloads
-// whose scopes point to the same Config use the same cache. Call it before the run starts.
-func (l *Layer) Dedicate(workload int, scope Scope) {
-	if i := slices.IndexFunc(l.locals, func(c *local) bool { return c.cfg == scope.Config }); i >= 0 {
+// Assign makes a workload read through the cache that scope describes, in the given processes. A scope without a Config
+// has that of the Layer. Workloads with the same processes, whose scopes point to the same Config, use the same cache.
+// Call it before the run starts.
+func (l *Layer) Assign(workload int, scope Scope, processes wire.ProcessRange) {
+	scope.Config = cmp.Or(scope.Config, l.locals[0].cfg)
+	matches := func(c *local) bool { return c.cfg == scope.Config && c.processes == processes }
+	if i := slices.IndexFunc(l.locals, matches); i >= 0 {
 		l.byWorkload[workload] = l.locals[i]
 		return
 	}
-	l.byWorkload[workload] = l.addLocal(scope)
+	l.byWorkload[workload] = l.addLocal(scope, processes)
 }
 
 // localOf returns the cache of the workload that req belongs to.
 func (l *Layer) localOf(req *Request) *local { return l.byWorkload[req.ID.Workload()] }
 
 // addLocal creates a cache in every process.
-func (l *Layer) addLocal(scope Scope) *local {
+func (l *Layer) addLocal(scope Scope, processes wire.ProcessRange) *local {
 	cfg := scope.Config
-	c := &local{cfg: cfg, flights: make([]singleFlight, l.env.Processes)}
+	c := &local{cfg: cfg, processes: processes, flights: make([]singleFlight, l.env.Processes)}
 	l.locals = append(l.locals, c)
 	if cfg.Tracks() {
 		l.invalidations = make([]invalidationLog, l.env.Processes)
@@ -45,7 +50,8 @@ func (l *Layer) addLocal(scope Scope) *local {
 	for process := 0; cfg.Entries > 0 && process < l.env.Processes; process++ {
 		s := newStore(cfg)
 		c.stores = append(c.stores, s)
-		for i := 0; cfg.Warm != nil && *cfg.Warm && i < min(scope.Keys, cfg.Entries); i++ {
+		isWarm := cfg.Warm != nil && *cfg.Warm && processes.Contains(process)
+		for i := 0; isWarm && i < min(scope.Keys, cfg.Entries); i++ {
 			key := scope.FirstKey + wire.Key(i)
 			s.put(0, key, l.warmExpiry(cfg.TTL, process, key), l.env.Copies.Copy(key, sim.Never))
 		}

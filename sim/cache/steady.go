@@ -33,17 +33,18 @@ type keyClass struct {
 	maxIdle   float64 // seconds without a read after which a key is evicted; 0 if the cache is not full
 }
 
-// classify groups the keys that are read, hottest first.
-func classify(reads, writes []float64, processes int, tracks bool) (classes []*keyClass) {
+// classify groups the keys that are read, hottest first. The seen writes are those that can remove a key from a cache.
+func classify(reads, writes, seen []float64, processes int, tracks bool) (classes []*keyClass) {
 	const ignoredBits = 48 // leaves the exponent and four bits of the mantissa
-	byRates := map[[2]uint64]*keyClass{}
+	byRates := map[[3]uint64]*keyClass{}
 	var class *keyClass
-	var previous [2]uint64
+	var previous [3]uint64
 	for key, rate := range reads {
 		if rate == 0 {
 			continue
 		}
-		id := [2]uint64{math.Float64bits(rate) >> ignoredBits, math.Float64bits(writes[key]) >> ignoredBits}
+		id := [3]uint64{math.Float64bits(rate) >> ignoredBits, math.Float64bits(writes[key]) >> ignoredBits,
+			math.Float64bits(seen[key]) >> ignoredBits}
 		if class == nil || id != previous {
 			class, previous = byRates[id], id
 		}
@@ -55,11 +56,12 @@ func classify(reads, writes []float64, processes int, tracks bool) (classes []*k
 		class.keys = append(class.keys, wire.Key(key))
 		class.reads += rate
 		class.writes += writes[key]
+		class.drops += seen[key]
 	}
 	for _, class := range classes {
 		class.reads /= float64(len(class.keys) * processes)
 		class.writes /= float64(len(class.keys))
-		class.drops = class.writes
+		class.drops /= float64(len(class.keys))
 		if !tracks {
 			class.drops /= float64(processes)
 		}
@@ -155,6 +157,9 @@ type Usage struct {
 	Rates     KeyRates
 	Serves    func(workload int) bool // whether a workload reads through the cache
 	Missing   []wire.Key              // keys that do not exist, and so are not cached
+
+	// IsElsewhere reports whether a workload runs in other processes. It may be nil if none does.
+	IsElsewhere func(workload int) bool
 }
 
 // steadyClasses returns the probability with which a process holds each key after a long time.
@@ -166,7 +171,11 @@ func (c *Config) steadyClasses(u Usage) []*keyClass {
 		reads[key] = 0
 	}
 	writes := u.Rates(func(_ int, command wire.Command) bool { return command.Writes() })
-	classes := classify(reads, writes, u.Processes, c.Tracks())
+	seen := writes
+	if u.IsElsewhere != nil && !c.Tracks() {
+		seen = u.Rates(func(w int, command wire.Command) bool { return command.Writes() && !u.IsElsewhere(w) })
+	}
+	classes := classify(reads, writes, seen, u.Processes, c.Tracks())
 	for _, class := range classes {
 		// This is λT/(1+λT) from Jung, Berger and Balakrishnan, "Modeling TTL-based Internet caches", 2003.
 		hitsPerMiss := float64(class.reads * stay(class.drops, c.TTL.Mean()))
@@ -206,7 +215,7 @@ func hitRate(classes []*keyClass) (sum float64) {
 
 // FillSteady fills each local cache whose [Config.Warm] is unset with what it would hold after a long
 // time with the given rates. The missing keys do not exist. Call it before the run starts, and after
-// [Layer.Dedicate].
+// [Layer.Assign].
 //
 // A cache that is too large gets only its hottest keys. FillSteady returns the reads per second that miss for
 // that reason, or 0 if they are less than 2% of a cache's reads.
@@ -216,16 +225,25 @@ func (l *Layer) FillSteady(rates KeyRates, missing []wire.Key) (extraMisses floa
 		if c.stores == nil || c.cfg.Warm != nil {
 			continue
 		}
-		classes := c.cfg.steadyClasses(Usage{Processes: l.env.Processes, Rates: rates, Missing: missing,
-			Serves: func(workload int) bool { return l.byWorkload[workload] == c }})
+		classes := c.cfg.steadyClasses(l.usageOf(c, rates, missing))
 		hits := hitRate(classes)
-		keepHottest(classes, float64(maxSteadyEntries/l.env.Processes))
+		keepHottest(classes, float64(maxSteadyEntries/c.processes.Count))
 		if lost := hits - hitRate(classes); lost > negligible*totalReads(classes) {
-			extraMisses += float64(lost * float64(l.env.Processes))
+			extraMisses += float64(lost * float64(c.processes.Count))
 		}
 		l.fillStores(c, classes, sim.NewStream(l.env.Seed, "cache/steady").Sub(i))
 	}
 	return extraMisses
+}
+
+// usageOf describes the use of c at the given rates.
+func (l *Layer) usageOf(c *local, rates KeyRates, missing []wire.Key) Usage {
+	u := Usage{Processes: c.processes.Count, Rates: rates, Missing: missing,
+		Serves: func(workload int) bool { return l.byWorkload[workload] == c }}
+	if l.env.Reserved > 0 {
+		u.IsElsewhere = func(workload int) bool { return l.byWorkload[workload].processes != c.processes }
+	}
+	return u
 }
 
 // A Size is that of the local caches of all processes.
@@ -248,10 +266,8 @@ func (l *Layer) Sizes(rates KeyRates, missing []wire.Key, sizeOf func(wire.Key) 
 		}
 		cfg := *c.cfg
 		cfg.TTL = sim.Distribution{}
-		usage := Usage{Processes: l.env.Processes, Rates: rates, Missing: neverWritten(missing, rates),
-			Serves: func(workload int) bool { return l.byWorkload[workload] == c }}
-		for _, class := range cfg.steadyClasses(usage) {
-			copies := float64(class.cached * float64(l.env.Processes))
+		for _, class := range cfg.steadyClasses(l.usageOf(c, rates, neverWritten(missing, rates))) {
+			copies := float64(class.cached * float64(c.processes.Count))
 			for _, key := range class.keys {
 				steady.Entries += copies
 				steady.Bytes += float64(copies * float64(sizeOf(key)))
@@ -287,6 +303,9 @@ func (l *Layer) fillStores(c *local, classes []*keyClass, draws sim.Stream) {
 	allReads := totalReads(classes)
 	var entries []steadyEntry
 	for process, s := range c.stores {
+		if !c.processes.Contains(process) {
+			continue
+		}
 		entries = entries[:0]
 		for i, class := range classes {
 			draws := draws.Sub(process).Sub(i)

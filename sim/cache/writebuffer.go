@@ -1,6 +1,7 @@
 package cache
 
 import (
+	"cmp"
 	"time"
 
 	"hotslot/sim"
@@ -27,6 +28,9 @@ type Buffer struct {
 	// that has seen a key exceed it refuses the key's requests itself until the second ends. Zero sends
 	// every request to the cluster.
 	Limit float64
+
+	// Processes is the number of processes that run the workload, and so share Rate. Zero means all of them.
+	Processes int
 }
 
 // Enabled reports whether any writes are buffered or refused.
@@ -159,7 +163,8 @@ func (l *Layer) discardBuffers(now sim.Time, process uint16) (unsent []Flush) {
 func (l *Layer) buffersFor(workload int, cfg *Buffer) *workloadBuffers {
 	w := &l.buffers.workloads[workload]
 	if w.byProcess == nil {
-		w.byProcess, w.interval = make([]writeBuffer, l.env.Processes), cfg.interval(l.env.Processes)
+		w.byProcess = make([]writeBuffer, l.env.Processes)
+		w.interval = cfg.interval(cmp.Or(cfg.Processes, l.env.Processes))
 		// Processes started at different times, so their flush timers are out of phase.
 		phases := sim.NewStream(l.env.Seed, "buffer/phase").Sub(workload)
 		for process := range w.byProcess {

@@ -7,13 +7,14 @@ import (
 
 	"hotslot/sim"
 	"hotslot/sim/cache"
+	"hotslot/sim/wire"
 )
 
 // Config describes the application processes and their client library.
 // The about tag of each field documents it.
 type Config struct {
 	Library        string           `toml:"library" common:"true" list:"libraries" toml-proxy:"-" about:"client library to model, such as \"lettuce\" or \"go-redis\"; its profile supplies defaults for the other client settings"`
-	Processes      int              `toml:"processes" common:"true" default:"10" range:"1 to 10000" also:"clients" toml-proxy:"-" about:"number of application processes"`
+	Processes      int              `toml:"processes" common:"true" default:"10" range:"1 to 10000" also:"clients" toml-proxy:"-" about:"number of application processes; does not count those that a workload has to itself"`
 	Connections    int              `toml:"connections" common:"true" default-proxy:"1" range:"0 to 10000" range-proxy:"1 to 1024" also:"pool_size" about:"connections from each process to each node; 0 uses a separate connection for every request in flight" about-proxy:"connections from each worker to each node, shared by all requests"`
 	Pipelined      bool             `toml:"pipelined" toml-proxy:"-" about:"multiplex requests over shared connections without waiting for earlier replies"`
 	ReadFrom       ReadFrom         `toml:"read_from" common:"true" default:"primary" choices:"primary, replica, any, nearest, nearest-replica, az-affinity, az-affinity-replicas-and-primary" about:"which nodes serve reads"`
@@ -79,6 +80,9 @@ type Config struct {
 
 	// WorkloadReadFrom lists the policies with which workloads override ReadFrom. It is not a setting.
 	WorkloadReadFrom []ReadFrom
+	// Reserved is the number of Processes, counted from the last, that run only the workloads which name them in
+	// [Workload.Own]. It is not a setting.
+	Reserved int
 }
 
 // Pool configures pools of connections that carry one request or pipeline at a time.
@@ -111,6 +115,16 @@ func (c *Config) Zone(process int) int {
 		return 0
 	}
 	return c.Zones[process%len(c.Zones)]
+}
+
+// SharedProcesses returns the processes that run the workloads which have none of their own.
+func (c *Config) SharedProcesses() wire.ProcessRange {
+	return wire.ProcessRange{Count: c.Processes - c.Reserved}
+}
+
+// ProcessesOf returns the processes that w may run in.
+func (c *Config) ProcessesOf(w *Workload) wire.ProcessRange {
+	return cmp.Or(w.Own, c.SharedProcesses())
 }
 
 // replyTimeout returns how long a process waits for a reply. Topology queries

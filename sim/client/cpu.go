@@ -21,12 +21,12 @@ type Processors struct {
 	enabled    bool // at least one CPU cost is configured
 
 	span clientstats.Span
-	busy time.Duration // total for all cores, within span
+	busy []time.Duration // by process, the total for its cores within span
 }
 
 func newProcessors(cfg *Config, seed uint64) Processors {
 	p := Processors{idleAt: make([][]sim.Time, cfg.Processes), perCommand: cfg.CPUPerCommand.Quantiles(),
-		perValue: cfg.CPUPerValue, draws: sim.NewStream(seed, "client/cpu"),
+		perValue: cfg.CPUPerValue, draws: sim.NewStream(seed, "client/cpu"), busy: make([]time.Duration, cfg.Processes),
 		enabled: cfg.CPUPerCommand != (sim.Distribution{}) || cfg.CPUPerValue+cfg.CPUPerSlotMap > 0}
 	for i := range p.idleAt {
 		p.idleAt[i] = make([]sim.Time, max(1, cfg.Cores))
@@ -44,7 +44,7 @@ func (p *Processors) run(now sim.Time, process uint16, d time.Duration) sim.Time
 	}
 	start := max(now, cores[first])
 	cores[first] = start.Add(d)
-	p.busy += p.span.Overlap(start, cores[first])
+	p.busy[process] += p.span.Overlap(start, cores[first])
 	return cores[first]
 }
 
@@ -68,8 +68,12 @@ func (p *Processors) commandCost(m *wire.Message) time.Duration {
 	return cost
 }
 
-// Utilization returns the mean utilization of all cores during the measured span, from 0 to 1.
-func (p *Processors) Utilization() float64 {
-	cores := len(p.idleAt) * len(p.idleAt[0])
-	return p.busy.Seconds() / p.span.To.Sub(p.span.From).Seconds() / float64(cores)
+// Utilization returns the mean utilization of the cores of some processes during the measured span, from 0 to 1.
+func (p *Processors) Utilization(processes wire.ProcessRange) float64 {
+	var busy time.Duration
+	for _, d := range p.busy[processes.First:][:processes.Count] {
+		busy += d
+	}
+	cores := processes.Count * len(p.idleAt[0])
+	return busy.Seconds() / p.span.To.Sub(p.span.From).Seconds() / float64(cores)
 }

@@ -22,8 +22,8 @@ func TestProcessors(t *testing.T) {
 			t.Errorf("work of process %d at %d ends at %d, want %d", tt.process, tt.now, got, tt.want)
 		}
 	}
-	if want := (6.0 + 6 + 4 + 5) / 40; p.Utilization() != want {
-		t.Errorf("utilization %v, want %v", p.Utilization(), want)
+	if want := (6.0 + 6 + 4 + 5) / 40; p.Utilization(wire.ProcessRange{Count: 2}) != want {
+		t.Errorf("utilization %v, want %v", p.Utilization(wire.ProcessRange{Count: 2}), want)
 	}
 }
 

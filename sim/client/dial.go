@@ -95,7 +95,7 @@ func (ps *connPools) openAll() {
 			for int(p.open) < size && !ps.cfg.ColdStart && !ps.net.Clients.Full(node) {
 				ps.addOpen(p, 1)
 				ps.net.Clients.Add(node)
-				p.push(idleConn{0, ps.ids.next()})
+				p.push(idleConn{0, ps.ids.next(), wire.ControlWorkload})
 			}
 			for int(p.open) < size && ps.cfg.Pool.KeepOpen {
 				ps.addOpen(p, 1)

@@ -15,7 +15,8 @@ func (c *Client) EnableCache(copies cache.CopyTracker, writes cache.WriteTracker
 	origin cache.Origin) {
 
 	c.LocalCache = cache.NewLayer(&c.cfg.Cache, origin, cache.Env{Backend: cacheBackend{c}, Copies: copies,
-		Writes: writes, Sched: c.sched, Actor: c.id, Processes: c.cfg.Processes, Keys: keys, Seed: c.seed, Span: span})
+		Writes: writes, Sched: c.sched, Actor: c.id, Processes: c.cfg.Processes, Reserved: c.cfg.Reserved,
+		Keys: keys, Seed: c.seed, Span: span})
 	c.background = &generator{Workload: Workload{Name: "background", Number: wire.CacheWorkload},
 		recorder: c.LocalCache.BackgroundRecorders()[0]}
 	c.generators[wire.CacheWorkload] = c.background

@@ -19,6 +19,8 @@ type poolUser interface {
 	dropIfAbandoned(head sim.Ref) bool
 	// dialFailed reports a failed connection attempt that no command was waiting for.
 	dialFailed(now sim.Time, process uint16, node sim.ActorID, err wire.Status)
+	// recordWait records how long commands have waited for the idle connection that they now get.
+	recordWait(now sim.Time, m *wire.Message, w poolWait)
 }
 
 // connPools manages the connection pools of all processes.
@@ -63,6 +65,8 @@ type poolOverflow struct {
 	waiters sim.Ring[sim.Ref] // commands waiting for a connection; Message.Sent is when the wait began
 	timerAt sim.Time          // time of the pending MsgPoolCheck timer, or 0
 
+	handovers handoverLog
+
 	hasLost     bool // a connection has been closed
 	filling     bool // the initial connections are being opened, and commands open no others
 	failedDials int  // consecutive dials that have failed; counted only for Pool.ConnectRetries
@@ -72,6 +76,7 @@ type poolOverflow struct {
 type idleConn struct {
 	from sim.Time // when the connection can be used again
 	id   uint32
+	user uint8 // number of the workload that used it last
 }
 
 // before reports whether c is handed out before other. Ties go by ID, because the
@@ -209,16 +214,23 @@ func (ps *connPools) borrow(now sim.Time, node sim.ActorID, head sim.Ref, m *wir
 	return false
 }
 
-// giveBack returns a borrowed connection as of the given time, which may be in
-// the future. A broken connection is replaced instead.
+// giveBack is like giveBackFrom, for a connection that no workload has used.
 func (ps *connPools) giveBack(at sim.Time, process uint16, node sim.ActorID, conn uint32, broken bool) {
+	ps.giveBackFrom(wire.ControlWorkload, at, process, node, conn, broken)
+}
+
+// giveBackFrom returns a connection that a workload has borrowed as of the given time, which may be in
+// the future. A broken connection is replaced instead.
+func (ps *connPools) giveBackFrom(workload int, at sim.Time, process uint16, node sim.ActorID, conn uint32,
+	broken bool) {
+
 	if broken {
 		ps.replace(at, process, node)
 		ps.ids.free(conn)
 		return
 	}
 	p := ps.get(process, node)
-	p.push(idleConn{at, conn})
+	p.push(idleConn{at, conn, uint8(workload)})
 	if p.hasWaiters() {
 		ps.setWaiterTimer(process, node)
 	}
@@ -272,7 +284,9 @@ func (ps *connPools) serveWaiters(now sim.Time, timer sim.Ref) {
 	p.overflow.timerAt = 0
 	for p.hasWaiters() && p.hasIdle(now) {
 		if head := p.popWaiter(); !ps.user.dropIfAbandoned(head) {
-			ps.user.transmit(now, node, head, p.pop().id)
+			conn, m := p.pop(), ps.sched.At(head)
+			ps.user.recordWait(now, m, p.overflow.handovers.add(m.Sent, now, conn.user))
+			ps.user.transmit(now, node, head, conn.id)
 		}
 	}
 	for p.hasWaiters() && ps.waitDeadline(p) <= now {

@@ -19,7 +19,7 @@ func TestIdleConnOrder(t *testing.T) {
 		var want []idleConn
 		for i, at := range rapid.SliceOfN(rapid.IntRange(-10, 20), 20, 100).Draw(t, "idle times, negative for a pop") {
 			if at >= 0 {
-				c := idleConn{sim.Time(at), uint32(i * 37 % 101)}
+				c := idleConn{from: sim.Time(at), id: uint32(i * 37 % 101)}
 				p.push(c)
 				want = append(want, c)
 				slices.SortFunc(want, func(a, b idleConn) int {

@@ -125,7 +125,7 @@ func (c *Client) leavePipeline(at sim.Time, k call, m *wire.Message) {
 	pl.lastReply = max(pl.lastReply, at)
 	pl.broken = pl.broken || m.Status == wire.ConnectionError
 	if pl.pending == 0 && m.Conn != privateConn && !c.sharesConns(k.gen()) {
-		c.pools.giveBack(pl.lastReply, m.Process, m.From, m.Conn, pl.broken)
+		c.pools.giveBackFrom(m.ID.Workload(), pl.lastReply, m.Process, m.From, m.Conn, pl.broken)
 	}
 }
 

@@ -88,6 +88,11 @@ type Counters struct {
 	Borrows   uint64 // commands or pipelines that needed a pooled connection
 	PoolWaits uint64 // borrows that found no free connection
 
+	PoolWaitTime time.Duration // total time that they waited for a connection to be returned, counted when they get it
+	// QueuedBehind holds, by workload number, the part of PoolWaitTime that was spent behind that workload's
+	// waiting commands.
+	QueuedBehind [wire.MaxWorkloads]time.Duration
+
 	RefreshWaits    uint64        // commands or pipelines that a slot map reload blocked, counted when it ends
 	RefreshWaitTime time.Duration // total time for which they were blocked
 
@@ -274,6 +279,10 @@ func (c *Counters) Add(o *Counters) {
 	c.Started += o.Started
 	c.Borrows += o.Borrows
 	c.PoolWaits += o.PoolWaits
+	c.PoolWaitTime += o.PoolWaitTime
+	for i, d := range &o.QueuedBehind {
+		c.QueuedBehind[i] += d
+	}
 	c.RefreshWaits += o.RefreshWaits
 	c.RefreshWaitTime += o.RefreshWaitTime
 	c.Retries += o.Retries

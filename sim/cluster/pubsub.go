@@ -22,7 +22,7 @@ func (cl *Cluster) addSubscribers() {
 		Cluster:      subscriberView{cl.System},
 		Seed:         c.Seed,
 		Limit:        c.Node.PubSubLimit,
-		Processes:    c.callerConfig().Processes,
+		Processes:    new(c.callerConfig()).SharedProcesses().Count,
 		Nodes:        len(cl.Nodes),
 		InitialNodes: c.Topology.InitialNodes(),
 		Owners:       c.Topology.Table(),

@@ -14,26 +14,38 @@ import (
 
 // This file derives the initial keys of the nodes and the caches from [Config.KeyRates].
 
-// cacheOf returns the settings of the local cache that the workload with the given number reads through.
-func (c *Config) cacheOf(workload int) *cache.Config {
-	for _, w := range c.Workloads {
-		if w.Number == workload {
-			return cmp.Or(w.Cache.Config, &c.Client.Cache)
+// A localCache identifies a local cache of the applications.
+type localCache struct {
+	*cache.Config
+	processes wire.ProcessRange
+}
+
+// cacheOf returns the local cache that the workload with the given number reads through.
+func (c *Config) cacheOf(workload int) localCache {
+	for i := range c.Workloads {
+		if w := &c.Workloads[i]; w.Number == workload {
+			return localCache{cmp.Or(w.Cache.Config, &c.Client.Cache), c.Client.ProcessesOf(w)}
 		}
 	}
-	return &c.Client.Cache
+	return localCache{&c.Client.Cache, c.Client.SharedProcesses()}
 }
 
 // ratesPastClients returns the part of c.KeyRates that the applications' local caches let through.
 func (c *Config) ratesPastClients() cache.KeyRates {
 	rates := c.KeyRates
-	var seen []*cache.Config
+	var seen []localCache
 	for _, w := range c.Workloads {
-		if local := c.cacheOf(w.Number); !slices.Contains(seen, local) {
-			seen = append(seen, local)
-			rates = local.Misses(cache.Usage{Processes: c.Client.Processes, Rates: rates,
-				Serves: func(workload int) bool { return c.cacheOf(workload) == local }})
+		local := c.cacheOf(w.Number)
+		if slices.Contains(seen, local) {
+			continue
 		}
+		seen = append(seen, local)
+		usage := cache.Usage{Processes: local.processes.Count, Rates: rates,
+			Serves: func(workload int) bool { return c.cacheOf(workload) == local }}
+		if c.Client.Reserved > 0 {
+			usage.IsElsewhere = func(workload int) bool { return c.cacheOf(workload).processes != local.processes }
+		}
+		rates = local.Misses(usage)
 	}
 	return rates
 }

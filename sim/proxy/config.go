@@ -34,7 +34,7 @@ const (
 
 // ClientConfig returns the configuration of the proxies' cluster client, which has one
 // process for each worker. Pods are spread over zones in the same way as the
-// application processes in apps.
+// shared application processes in apps.
 func (c *Config) ClientConfig(apps *client.Config) client.Config {
 	cfg := c.Config
 	cfg.Processes = c.Pods * c.Workers
@@ -42,7 +42,7 @@ func (c *Config) ClientConfig(apps *client.Config) client.Config {
 	cfg.Pipelined = true
 	cfg.Zones = nil
 	for process := range cfg.Processes {
-		cfg.Zones = append(cfg.Zones, apps.Zone(process/c.Workers*apps.Processes/c.Pods))
+		cfg.Zones = append(cfg.Zones, apps.Zone(process/c.Workers*apps.SharedProcesses().Count/c.Pods))
 	}
 	return cfg
 }

@@ -29,7 +29,7 @@ func randomQueue(d *rng) (all draft) {
 			key := strings.TrimPrefix(s.Path, "workload.NAME.")
 			optional := []string{
 				"popularity", "steps", "arrivals", "value_size", "elements", "prefill", "wait_replicas", "zone",
-				"max_length",
+				"max_length", "processes",
 			}
 			if key == "protocol" && style == 1 || slices.Contains(optional, key) && d.oneIn(8) {
 				all = all.withRandomValue(d, table, key, &s)

@@ -41,6 +41,7 @@ var Examples = map[string][]string{
 	"client.zones": {"[0, 1]"},
 
 	"workload.NAME.total_size":       {`"100KB"`, `"5MB"`},
+	"workload.NAME.processes":        {"1", "4"},
 	"workload.NAME.part_of":          {`"w0"`},
 	"workload.NAME.fields":           {`["name", "price"]`},
 	"workload.NAME.tags":             {"1", "16", `{ template = "t%d", per_primary = 2 }`},

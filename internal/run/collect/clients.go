@@ -20,13 +20,15 @@ type clientStats struct {
 	cl         *cluster.Cluster
 	workloads  []Workload
 	window     sim.Window // that the counters of the groups cover
+	workloadOf []int      // by load in cl.Config.Workloads, the index of its workload
 	groups     []group    // operations of each workload
 	all        group      // operations of all workloads
 	background group      // flushes of buffered writes and refills of caches, for which no caller waits
 }
 
 func newClientStats(cl *cluster.Cluster, all []Workload, workloadOf []int) *clientStats {
-	cs := &clientStats{cl: cl, workloads: all, window: cl.Span.Window(), groups: make([]group, len(all))}
+	cs := &clientStats{cl: cl, workloads: all, window: cl.Span.Window(), groups: make([]group, len(all)),
+		workloadOf: workloadOf}
 	cs.all.latency = clientstats.NewHistogram()
 	for i := range cs.groups {
 		cs.groups[i].latency = clientstats.NewHistogram()
@@ -193,7 +195,10 @@ func (cs *clientStats) stalestRead(name string) float64 {
 	return micros(age)
 }
 
-func (cs *clientStats) utilization() float64 { return cs.cl.Client.Processors.Utilization() }
+func (cs *clientStats) utilization() float64 {
+	processes, _ := cs.busiestProcesses()
+	return cs.cl.Client.Processors.Utilization(processes)
+}
 
 func (cs *clientStats) poolWaitRatio() float64 {
 	return ratio(float64(cs.all.PoolWaits), float64(cs.all.Borrows))

@@ -54,7 +54,7 @@ func (r *Run) Links() (all []Link) {
 				Host:        result.Ref{Kind: result.ClientRef, Name: fmt.Sprint("client ", process), ID: process},
 				Replies:     replies,
 				Bandwidth:   float64(c.Network.ClientBandwidth),
-				Share:       1 / float64(c.Client.Processes),
+				Share:       r.shareOfProcess(process),
 				Utilization: []float64{min(1, busy.Seconds()/MeasuredSeconds(r.cl))},
 			})
 		}

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"hotslot/internal/metric"
+	"hotslot/internal/patch"
 	"hotslot/internal/rule"
 	"hotslot/internal/run/collect"
 	"hotslot/result"
@@ -226,12 +227,19 @@ func detectClientCPU(p *pass) {
 			wait = 0
 		}
 	}
-	p.reportBusy(use, wait, format, percent(result.Utilization, use)).
-		setting(c.CPUPerSlotMap >= time.Millisecond && c.RefreshInterval > 0, "client.refresh_interval",
-			"each process reloads the slot map every %s (client.refresh_interval), and takes %s to parse it",
-			c.RefreshInterval, c.CPUPerSlotMap).
-		setting(use >= loaded, "client.processes", "the application has %s (client.processes), with %s each",
-			count("processes", c.Processes, "process"), count("cores", c.Cores, "core")).
+	f := p.reportBusy(use, wait, format, percent(result.Utilization, use))
+	processes, owner := p.BusiestProcesses()
+	path, who := patch.Path("client.processes"), "the application"
+	if owner >= 0 {
+		ref := p.workloadRef(owner)
+		path, who = patch.Workload(ref.Name).Join("processes"), "workload "+ref.Name
+		f.Subjects = refs(ref)
+	}
+	f.setting(c.CPUPerSlotMap >= time.Millisecond && c.RefreshInterval > 0, "client.refresh_interval",
+		"each process reloads the slot map every %s (client.refresh_interval), and takes %s to parse it",
+		c.RefreshInterval, c.CPUPerSlotMap).
+		setting(use >= loaded, path, "%s has %s (%s), with %s each",
+			who, count("processes", processes.Count, "process"), path, count("cores", c.Cores, "core")).
 		also(use >= loaded, "client.cores")
 }
 

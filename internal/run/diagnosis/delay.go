@@ -42,6 +42,8 @@ type delay struct {
 	parts result.Breakdown
 	blind float64
 
+	sharedPool sharedPool // a wait in the pools that is a cause of its own, and so is not part of blind
+
 	plainRedirects bool // the time on redirects is only that of their round trips
 
 	located   float64 // the largest part of the blind share that a resource has accounted for
@@ -232,7 +234,8 @@ func (p *pass) locate(d *delay, timeouts bool) {
 		*part = float64(fraction(*part, total) * (1 - d.blind))
 	}
 	if p.s.Client.PoolWaits > 0 {
-		d.blind, b.Client = d.blind+b.Client, 0
+		d.sharedPool = p.measureSharedPool(d)
+		d.blind, b.Client = d.blind+b.Client-d.sharedPool.delay, 0
 	}
 	// Redirects after a failover pass on its delay, unless it was planned and the clients wait before they follow them.
 	failedOver := p.promotions != nil && (p.s.Accounting.Fault != nil || !p.cl.Config.Client.KnownNodesOnly)

@@ -442,7 +442,7 @@ func (p *runSpec) assemble(seed uint64, dumps []cluster.Dump, f *foresight) (cl 
 	s := &p.strategy.Settings
 	c := cluster.Config{
 		Seed: seed, Topology: s.Cluster.Topology(), Node: s.Node.Config, Costs: p.costs, Network: s.Network,
-		Client: s.Client,
+		Client: s.AllClients(),
 		Proxy:  s.Proxy, Origin: s.Origin,
 		Events: fault.Occurrences(s.Events, seed, sim.Time(s.Warmup+s.Duration)), Warmup: s.Warmup,
 		Duration: s.Duration, StopAt: p.stopAt,
@@ -507,7 +507,7 @@ func (p *runSpec) topics() (topics []pubsub.Topic) {
 func (p *runSpec) needsWorkerConnections() bool {
 	s := &p.strategy.Settings
 	const maxPairs = 250_000 // limits the memory used by node-pool pairs
-	if s.Cluster.Primaries*s.Cluster.Primaries > maxPairs/max(1, s.Client.Processes) {
+	if s.Cluster.Primaries*s.Cluster.Primaries > maxPairs/max(1, s.AllProcesses()) {
 		return false
 	}
 	workers, writing := 0, 0.0
@@ -544,6 +544,7 @@ func newDemand(l workloads.Load, w scenario.Workload, c *client.Config) client.W
 		Queue:     l.Queue,
 		BusyShare: l.BusyShare,
 		ReadFrom:  w.ReadFrom,
+		Own:       w.OwnProcesses(),
 		Batch: client.Batching{Split: c.Split, ChunkSize: c.ChunkSize, ChunkFirst: c.ChunkFirst,
 			ThenExpire: w.ThenExpire},
 	}

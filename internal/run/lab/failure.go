@@ -97,7 +97,7 @@ func (t Trial) AtLightLoad() Trial {
 	const fewest, perProcess, jobs = 1000, 20, 20 // per second
 	const afterLimit = 5 * time.Second
 	s, written := &t.forecast, t.Settings()
-	rate := float64(max(fewest, max(perProcess, s.Cluster.Primaries)*s.Client.Processes))
+	rate := float64(max(fewest, max(perProcess, s.Cluster.Primaries)*s.AllProcesses()))
 	load := min(t.factor, RoundLoad(t.factor*rate/t.workRate()))
 	for _, w := range written.Workloads { // A queue without jobs would not show that it is disrupted.
 		path := patch.Workload(w.Name).Join("rate")

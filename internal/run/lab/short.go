@@ -56,7 +56,7 @@ func (t Trial) WithFewerKeys() Trial {
 func (t Trial) Thinned(operations float64) Trial {
 	const perProcess = 20 // operations per second
 	s := &t.forecast
-	rate := max(operations/(s.Warmup+s.Duration).Seconds(), float64(perProcess*s.Client.Processes))
+	rate := max(operations/(s.Warmup+s.Duration).Seconds(), float64(perProcess*s.AllProcesses()))
 	t = t.as(result.ShortRun)
 	if rate >= t.workRate() {
 		return t

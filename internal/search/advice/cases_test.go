@@ -182,6 +182,11 @@ workload.w = { kind = "keys", keys = "k:%d", count = 500, rate = "200/s" }
 workload.bulk = { kind = "keys", keys = "b:%d", count = 500, mix.set = 1, workers = 1, pipeline = 4000,
 	think_time = "0s" }`,
 	},
+	"job in the pools of the API": {works: "own-processes", file: second + `client = { processes = 2, connections = 4 }
+slo = ["p99{workload: api} < 3ms"]
+workload.api = { kind = "keys", keys = "c:%d", count = 500, rate = "2k/s" }
+workload.job = { kind = "burst", keys = "r:%d", count = 2000, size = 2000, every = "500ms", command = "mget",
+	keys_per_command = 1000, workers = 2 }`},
 	"MGET across slots": {
 		noFix: true,
 		works: "grouped-hash-tags",

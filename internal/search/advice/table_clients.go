@@ -1,15 +1,18 @@
 package advice
 
 import (
+	"cmp"
 	"fmt"
 	"math"
 	"slices"
 	"strings"
 	"time"
 
+	"hotslot/internal/patch"
 	"hotslot/internal/rule"
 	"hotslot/internal/scenario"
 	"hotslot/internal/scenario/schema"
+	"hotslot/internal/text"
 	"hotslot/result"
 	"hotslot/sim"
 	"hotslot/sim/cache"
@@ -163,11 +166,29 @@ var connectionMitigations = []mitigation{{
 	tradeOff:     "the nodes get more connections",
 	addsCapacity: true,
 	apply: func(p *problem) edit {
-		n := int(math.Ceil(p.scaleFactor() * float64(p.Client.Processes)))
-		return set("client.processes", n).
+		path, n := patch.Path("client.processes"), p.Client.Processes
+		if w := p.Workload(p.cause.Name(result.WorkloadRef)); w != nil && w.Processes > 0 {
+			path, n = patch.Workload(w.Name).Join("processes"), w.Processes
+		}
+		n = int(math.Ceil(p.scaleFactor() * float64(n)))
+		return set(path, n).
 			// More processes add bandwidth only if the saturated interface is a client's.
 			onlyIf(n <= 10_000 && (p.is(rule.ClientCPU) || p.cause.Name(result.ClientRef) != "")).
 			describe("spread the load over %d client processes", n)
+	},
+}, {
+	name:         "own-processes",
+	fixes:        causes{rule.SharedPool},
+	when:         "requests wait behind another workload in a shared connection pool",
+	change:       "run that workload in client processes of its own",
+	tradeOff:     "the workload needs a deployment of its own, and the nodes get more connections",
+	addsCapacity: true,
+	apply: func(p *problem) edit {
+		// It keeps as many pools as it uses now, so that it is no slower.
+		w := p.culprit
+		n := min(p.ProcessesOf(w), cmp.Or(w.Workers, math.MaxInt))
+		return set(patch.Workload(w.Name).Join("processes"), n).onlyIf(w.Processes == 0).
+			describe("run %s in %s of its own", w.Name, text.Plural(n, "client process"))
 	},
 }}
 
@@ -286,7 +307,7 @@ const shortestRefreshInterval = 5 * time.Second
 // shortestRefreshInterval up, at which each node answers at most ten queries per second.
 func (p *problem) affordableRefreshInterval() time.Duration {
 	nodes := max(1, len(p.outcome.Nodes))
-	queries := p.Client.Processes * min(nodes, p.Client.RefreshSources)
+	queries := p.AllProcesses() * min(nodes, p.Client.RefreshSources)
 	return max(shortestRefreshInterval, time.Duration(ceilDiv(queries, 10*nodes))*time.Second)
 }
 

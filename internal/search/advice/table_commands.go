@@ -243,7 +243,7 @@ var commandMitigations = []mitigation{{
 	fixes: causes{rule.Burst, rule.HotKey, rule.HotSlot, rule.Imbalance, rule.Load,
 		rule.SlowCommand, rule.BigValues, rule.Bandwidth, rule.Expiration,
 		rule.Eviction, rule.PoolExhausted, rule.CPUThrottling, rule.FanOut,
-		rule.SlowSubscriber},
+		rule.SlowSubscriber, rule.SharedPool},
 	when:   "a periodic job sends its operations all at once",
 	change: "spread the job over its interval, or give it a rate limit",
 	apply: func(p *problem) edit {
@@ -265,7 +265,7 @@ var commandMitigations = []mitigation{{
 }, {
 	name: "fewer-workers",
 	fixes: causes{rule.Burst, rule.HotSlot, rule.Load, rule.SlowCommand, rule.BigValues,
-		rule.Bandwidth, rule.PoolExhausted, rule.CPUThrottling},
+		rule.Bandwidth, rule.PoolExhausted, rule.SharedPool, rule.CPUThrottling},
 	when:   "a batch job has several workers",
 	change: "run the job with a quarter of the workers",
 	apply:  func(p *problem) edit { return p.scaleWorkers(p.scaled(0.25, 0.25)) },

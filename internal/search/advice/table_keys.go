@@ -454,7 +454,7 @@ func (p *problem) neverSplits(w *scenario.Workload) bool {
 // each process to read each of them 20 times.
 func (p *problem) cacheTTL() time.Duration {
 	w, seconds := p.culprit, 0.1
-	needed := 20 * float64(p.Client.Processes*numKeys(w)) / p.rateOf(w)
+	needed := 20 * float64(p.ProcessesOf(w)*numKeys(w)) / p.rateOf(w)
 	if numKeys(w) <= hottestKeys && needed > seconds {
 		seconds = math.Ceil(needed)
 	}

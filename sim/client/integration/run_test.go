@@ -52,7 +52,7 @@ func TestSlotMapCPUTime(t *testing.T) {
 		RefreshInterval: 10 * time.Millisecond,
 		CPUPerSlotMap:   time.Millisecond,
 	}))
-	if got := cl.Client.Processors.Utilization(); math.Abs(got-0.1) > 0.01 {
+	if got := cl.Client.Processors.Utilization(cl.Client.Config().SharedProcesses()); math.Abs(got-0.1) > 0.01 {
 		t.Errorf("utilization = %.3f, want 0.1", got)
 	}
 }
