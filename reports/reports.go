@@ -61,6 +61,12 @@ func modelOf(m *result.Model, primaries string) string {
 	if m.Kind != "" {
 		nodes = m.Kind + ": " + nodes
 	}
+	if m.Zones > 1 {
+		nodes += fmt.Sprintf(" · %d zones, %s apart", m.Zones, text.Seconds(m.ZoneLatency/1e6))
+		if m.ZoneLatencyAssumed {
+			nodes += " (assumed)"
+		}
+	}
 	msg := fmt.Sprintf("%s · %s · cost profile %s", m.Version, nodes, m.Costs)
 	if m.Calibration != "" {
 		msg = fmt.Sprintf("%s · %s · costs measured in %s", m.Version, nodes, m.Calibration)

@@ -147,6 +147,12 @@ type Model struct {
 	ReplicasVary bool   `json:"replicas_vary,omitempty"` // some primaries have fewer replicas than others
 	Costs        string `json:"cost_profile"`            // name of the CPU cost profile
 	CostsChanged bool   `json:"costs_changed"`           // the scenario overrides part of the profile
+	// availability zones; 0 if there is only one
+	Zones int `json:"zones,omitzero"`
+	// median one-way latency between the two zones that are farthest apart
+	ZoneLatency float64 `json:"zone_latency_us,omitzero"`
+	// the scenario does not state that latency
+	ZoneLatencyAssumed bool `json:"zone_latency_assumed,omitzero"`
 	// base name of the file with the measured costs and variability; empty if they are assumed
 	Calibration string `json:"calibration,omitempty"`
 	// the profile was measured over loopback, which is faster than a network

@@ -74,6 +74,22 @@ func (d Distribution) Mean() time.Duration {
 	return d.A
 }
 
+// Median returns the median of d.
+func (d Distribution) Median() time.Duration { return d.quantile(0.5) }
+
+// Plus returns d with a constant delay added. A lognormal distribution stays one, with the delay added to its median
+// and its 99th percentile.
+func (d Distribution) Plus(delay time.Duration) Distribution {
+	switch d.Shape {
+	case ShapeExponential:
+		return Distribution{Shape: ShapeShifted, A: delay, B: d.A}
+	case ShapeUniform, ShapeLognormal:
+		d.B += delay
+	}
+	d.A += delay
+	return d
+}
+
 // String formats d in the syntax of scenario files, such as "exponential(100µs)".
 func (d Distribution) String() string {
 	switch d.Shape {

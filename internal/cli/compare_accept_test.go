@@ -15,6 +15,10 @@ import (
 	"hotslot/result"
 )
 
+// closeZones makes all round trips equally long. Otherwise the percentiles of a run with few operations depend on how
+// many of them happen to cross zones.
+const closeZones = `network.latency = { within = "100us", between = "100us" }`
+
 const tokens = `
 duration = "100ms"
 warmup   = "0s"
@@ -92,8 +96,9 @@ func TestSizeOfAFinding(t *testing.T) {
 
 func TestStaleAcceptLine(t *testing.T) {
 	const line = `accept."wide-tag {token}:*" = "5k keys"` + "\n"
-	tagged, dir := strings.Replace(tokens, "token:", "{token}:", 1), t.TempDir()
-	before := write(t, dir, "before.toml", line+tokens)
+	const untagged = closeZones + tokens
+	tagged, dir := strings.Replace(untagged, "token:", "{token}:", 1), t.TempDir()
+	before := write(t, dir, "before.toml", line+untagged)
 	saved := write(t, dir, "before.json", wantStatus(t, exitPassed, "run --format json "+before).out)
 	for _, earlier := range []string{before, saved} {
 		args := "--no-failures " + earlier + " "
@@ -121,7 +126,7 @@ func TestEveryWarningCanBeAccepted(t *testing.T) {
 	tier.Slow(t)
 	const needsGossip = `node = { appendonly = true, min_replicas_to_write = 1 }
 event.late = { at = "1ms", do = "stall", node = "primary 0", block_time = "1us" }`
-	const base = `
+	const base = closeZones + `
 duration = "20ms"
 warmup = "0s"
 slo = ["p99 < 20ms", "errors.rate < 5%"]

@@ -415,7 +415,7 @@ type zoneLatencies struct {
 }
 
 // network decodes the network settings. If latency is a table, its two values are
-// stored in c.Zones until expandZoneLatencies builds the full matrix.
+// stored in c.ZoneLatency until expandZoneLatencies builds the full matrix.
 func (b *binder) network(v *value, c *network.Config) {
 	latency := v.get("latency")
 	if latency == nil || !isTable(latency) {
@@ -428,19 +428,26 @@ func (b *binder) network(v *value, c *network.Config) {
 	var across zoneLatencies
 	b.table(latency, &across, "latency")
 	b.require(latency, "within", `"50us"`)
-	b.require(latency, "between", `"500us"`)
+	b.require(latency, "between", fmt.Sprintf(`"%dus"`, network.DefaultZoneLatency.Microseconds()))
 	c.Latency = across.Within
 	c.ZoneLatency = [][]sim.Distribution{{across.Within, across.Between}}
 }
 
-// expandZoneLatencies builds the zone-to-zone latency matrix from the table form of
-// network.latency, once the number of zones is known.
-func expandZoneLatencies(network *value, s *Settings) {
-	if !network.has("latency") || !isTable(network.get("latency")) || network.has("zone_latency") ||
-		len(s.Network.ZoneLatency) == 0 {
+// expandZoneLatencies builds the zone-to-zone latency matrix, unless the scenario states it, once the number of zones
+// is known. A single network.latency is that within a zone: it is all that one client can measure.
+func (b *binder) expandZoneLatencies(tree *value, s *Settings) {
+	within := s.Network.Latency
+	var between sim.Distribution
+	switch stated := s.Network.ZoneLatency; {
+	case tree.has("network.zone_latency") || b.hasErrors(tree.at("cluster.zones")):
+		return
+	case len(stated) > 0:
+		between = stated[0][1]
+	case s.Cluster.Zones > 1:
+		between, s.AssumesZoneLatency = network.AssumeBetweenZones(within), true
+	default:
 		return
 	}
-	within, between := s.Network.ZoneLatency[0][0], s.Network.ZoneLatency[0][1]
 	zones := max(1, s.Cluster.Zones)
 	s.Network.ZoneLatency = make([][]sim.Distribution, zones)
 	for i := range s.Network.ZoneLatency {

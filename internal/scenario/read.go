@@ -487,7 +487,7 @@ func (b *binder) settings(tree *value) Settings {
 	if b.hasTooManyErrors() {
 		return s
 	}
-	expandZoneLatencies(tree.at("network"), &s)
+	b.expandZoneLatencies(tree, &s)
 	s.Cluster.normalize()
 	if len(s.Client.Zones) == 0 && !b.hasErrors(tree.at("cluster.zones")) {
 		for zone := range s.Cluster.Zones {

@@ -41,6 +41,8 @@ type Settings struct {
 
 	Billing Billing // prices for this strategy; see MonthlyCost
 
+	AssumesZoneLatency bool // the scenario has zones, and does not state the latency between them
+
 	loadFactor float64          // see LoadFactor; 0 means 1
 	random     *randomDurations // nil if the settings are the same for every seed
 }

@@ -322,3 +322,19 @@ func TestUsedCountsDistinctConnectionsPerNode(t *testing.T) {
 		t.Errorf("nodes have used %d and %d connections, want 2 and 1", first, second)
 	}
 }
+
+func TestAssumeBetweenZones(t *testing.T) {
+	const micro = time.Microsecond
+	for _, shape := range []sim.Shape{
+		sim.ShapeConstant, sim.ShapeExponential, sim.ShapeUniform, sim.ShapeLognormal, sim.ShapeShifted,
+	} {
+		within := sim.Distribution{Shape: shape, A: 100 * micro, B: 300 * micro}
+		between := AssumeBetweenZones(within)
+		const p50, p99 = 1 << 63, (1 << 64) / 100 * 99
+		jitter := func(d sim.Distribution) time.Duration { return d.At(p99) - d.At(p50) }
+		if between.At(p50).Round(micro) != 500*micro || (jitter(between)-jitter(within)).Abs() > micro {
+			t.Errorf("%v within zones gives %v between them, want a median of 500µs and the same jitter",
+				within, between)
+		}
+	}
+}

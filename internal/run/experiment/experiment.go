@@ -403,10 +403,15 @@ func modelOf(calibration scenario.Calibration, s *scenario.Settings) result.Mode
 		kind = string(s.Cluster.Kind)
 	}
 	replicas := s.Cluster.Replicas
-	return result.Model{GetsPerSecond: gets, Kind: kind, Version: s.Cluster.Product(), Primaries: s.Cluster.Primaries,
+	m := result.Model{GetsPerSecond: gets, Kind: kind, Version: s.Cluster.Product(), Primaries: s.Cluster.Primaries,
 		Replicas: replicas.Max(), ReplicasVary: len(replicas) > 1 && slices.Min(replicas) < replicas.Max(),
 		Costs: profile.Profile, CostsChanged: changed, TLS: s.Node.TLS, Calibration: calibration.Name,
 		Members: s.Cluster.GridMembers(), Loopback: !changed && cost.IsLoopback(profile.Profile)}
+	if s.Cluster.Zones > 1 {
+		m.Zones, m.ZoneLatencyAssumed = s.Cluster.Zones, s.AssumesZoneLatency
+		m.ZoneLatency = float64(s.Network.BetweenZones()) / float64(time.Microsecond)
+	}
+	return m
 }
 
 // finishedSeeds returns the indexes of the seeds that finished under every strategy.

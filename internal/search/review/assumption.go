@@ -275,7 +275,12 @@ func (in inputs) environment() []assumption {
 		high = (2 * high).Round(time.Microsecond)
 		latency = latency.orWorse("a latency of "+text.Seconds(high.Seconds()), patch.Set("network.latency", high))
 	}
-	all := []assumption{latency, in.guess("Persistence", "no snapshots and no AOF", "node.save", "node.appendonly")}
+	all := []assumption{latency}
+	if in.AssumesZoneLatency {
+		between := text.Seconds(network.BetweenZones().Seconds())
+		all = append(all, in.guess("One-way latency between zones", between, "network.latency.between"))
+	}
+	all = append(all, in.guess("Persistence", "no snapshots and no AOF", "node.save", "node.appendonly"))
 	if in.Cluster.Zones > 1 {
 		all = append(all, in.guess("Zones of the clients", "spread over all zones", "client.zones"))
 	}
