@@ -93,7 +93,7 @@ func (o *Outlook) KeysAtRisk(seconds, growth, limit float64) (keys, displaced fl
 	var bytes, live float64
 	for _, s := range o.sets {
 		evictable := float64((1 - s.kept) * o.bytesOf(&s, seconds, growth))
-		if s.neededKeys > 0 && evictable > 0 {
+		if s.neededKeys > 0 && s.kept < 1 { // A queue is at risk even if it happens to be empty.
 			bytes += evictable
 			keys += s.neededKeys
 			live += min(s.neededKeys, evictable/s.keyBytes)

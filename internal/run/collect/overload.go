@@ -105,10 +105,8 @@ func (r *Run) backlogGrowsSince(of *group, from sim.Time) bool {
 	g.recorders = slices.DeleteFunc(slices.Clone(g.recorders), isClosedLoop)
 	first, _ := span.Between(from, span.To)
 	started, inFlight := float64(g.started(from, span.To)), g.inFlight(span)
-	finalRate := float64(g.started(span.To.Add(-span.Bucket), span.To)) / span.Bucket.Seconds()
-	running := g.runsAtOnce(max(started/span.To.Sub(from).Seconds(), finalRate))
-	for i := range inFlight {
-		inFlight[i] = max(0, inFlight[i]-running)
+	if g.servesAtOnce(inFlight[len(inFlight)-1], started/span.To.Sub(from).Seconds()) {
+		return false
 	}
 	final := inFlight[len(inFlight)-1] - int64(g.stranded)
 	growth := float64(final - inFlight[first])
@@ -137,13 +135,11 @@ func (r *Run) backlogGrowsSince(of *group, from sim.Time) bool {
 	return growth > obvious*started || (late.Mean()-early.Mean()).Seconds() > slight*length.Seconds()/2
 }
 
-// runsAtOnce returns how many operations of g can be in flight without being a backlog, if they start at the given
-// rate per second. That is the concurrency of an origin that can sustain the rate, and otherwise 0.
-func (g *group) runsAtOnce(rate float64) int64 {
-	if o := g.origin; o != nil && rate*o.QueryTime.Mean().Seconds() < float64(o.Concurrency) {
-		return int64(o.Concurrency)
-	}
-	return 0
+// servesAtOnce reports whether g is an origin that runs all of its queries in flight, so that none waits, and that can
+// sustain the given rate per second.
+func (g *group) servesAtOnce(inFlight int64, rate float64) bool {
+	o := g.origin
+	return o != nil && inFlight <= int64(o.Concurrency) && rate*o.QueryTime.Mean().Seconds() < float64(o.Concurrency)
 }
 
 // Backlog returns the number of operations that are in flight when the arrivals stop.
