@@ -72,6 +72,7 @@ func (cp *controlPlane) observe(e wire.Event) {
 		cp.lastDisturbance = max(cp.lastDisturbance, e.At.Add(time.Duration(e.A)))
 	case wire.EventKill, wire.EventHostCrash, wire.EventRestart, wire.EventPause, wire.EventResume,
 		wire.EventPartition, wire.EventHeal, wire.EventLinkChange, wire.EventReplicationCut, wire.EventMeet,
+		wire.EventAddressUpdated,
 		wire.EventSlotMigrating, wire.EventSlotImporting, wire.EventSlotStable, wire.EventKeysMoved,
 		wire.EventAtomicStarted, wire.EventAtomicDone, wire.EventAtomicFailed:
 		cp.lastDisturbance = max(cp.lastDisturbance, e.At)
@@ -104,7 +105,7 @@ func (c *Checker) checkControl() string {
 	if violation := c.checkExports(); violation != "" {
 		return violation
 	}
-	c.Coverage[Agreement] = c.Settled() && !c.hasForgottenNode()
+	c.Coverage[Agreement] = c.Settled() && !c.hasForgottenNode() && !c.hasLostPeer()
 	if !c.Coverage[Agreement] {
 		return ""
 	}

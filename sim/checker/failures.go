@@ -26,6 +26,8 @@ const (
 	FalseFailover                // a running node was declared dead
 	Loading                      // the node is loading its data
 	StaleSlotMap                 // the client sent to the wrong node although another serves the slot
+	OldAddress                   // the client used an old address of the node, although the slot is served
+	LostPeers                    // the cluster is down because nodes have old addresses for each other
 	SlotUnassigned               // no node claims the slot
 
 	WritePause     // the primary has paused its clients for a manual failover
@@ -105,6 +107,7 @@ type failureTracker struct {
 	partitions  []int64     // scenario events whose partitions are in effect
 	healedAt    sim.Time    // when a partition last ended
 	lastFlagged slots.Owner // the node that was last flagged as FAIL
+	lostPeers   bool        // since a node last stopped, old addresses have taken the cluster down
 
 	// These take time proportional to the number of nodes or slots to compute, so they are
 	// cached until the next event that may change them.
@@ -162,13 +165,14 @@ func (c *Checker) SampleOutage() {
 	}
 }
 
-// NeedsOperator reports whether there is an outage that no failover can end, for lack of a replica or a quorum.
+// NeedsOperator reports whether there is an outage that no failover can end, for lack of a replica, a quorum
+// or any valid address.
 func (c *Checker) NeedsOperator() bool {
 	if c.outages.numDown == 0 {
 		return false
 	}
 	cause := c.failures.whyOutage().cause
-	return cause == NoReplica || cause == NoQuorum
+	return cause == NoReplica || cause == NoQuorum || cause == LostPeers && c.IsScattered()
 }
 
 // whyOutage explains why the first unserved slot is so. There must be one.
@@ -191,6 +195,12 @@ func (t *failureTracker) observe(e wire.Event) {
 	switch e.Kind {
 	case wire.EventKill, wire.EventHostCrash, wire.EventPause:
 		t.history[e.Node] = nodeHistory{wasDown: true, recoveredAt: t.history[e.Node].recoveredAt}
+		t.lostPeers = false
+	case wire.EventPFAIL:
+		if t.lostPeers || !t.suspectsMovedPrimary(e.Node) {
+			return
+		}
+		t.lostPeers = true
 	case wire.EventRestart, wire.EventResume:
 		t.history[e.Node].recoveredAt = e.At
 	case wire.EventPartition:
@@ -235,6 +245,11 @@ func (t *failureTracker) explain(f *client.Failure) blame {
 		if f.Node == slots.None {
 			return blame{SlotUnassigned, slots.None}
 		}
+	}
+	if f.OldAddress && t.isServed(f.Slot) {
+		return blame{OldAddress, f.Node}
+	} else if f.OldAddress {
+		return t.whyUnserved(t.ownerOf(f.Slot))
 	}
 	switch f.Status {
 	case wire.CrossSlot:
@@ -420,6 +435,8 @@ func (t *failureTracker) whyClusterDown() blame {
 		b = slices.MaxFunc(down, func(x, y blame) int { return int(x.cause) - int(y.cause) })
 	case len(t.partitions) > 0 || t.healedAt > 0:
 		b = blame{Partitioned, flagged}
+	case t.lostPeers:
+		b = blame{LostPeers, flagged}
 	case flagged != slots.None && !t.history[flagged].wasDown:
 		b = blame{FalseFailover, flagged}
 	default: // nodes keep refusing commands for a moment after a restart or failover

@@ -147,8 +147,8 @@ func (c *Checker) exemptSlots() *slots.Set {
 	for _, m := range t.unfinished {
 		exempt.Put(m.Range, true)
 	}
-	for id, n := range c.Nodes { // An old primary may have yet to hear of its successor.
-		if n.GossipState().IsPrimary() && c.hasRival(slots.Owner(id)) && n.Up() {
+	for id, n := range c.Nodes { // An old primary may have yet to hear of its successor, or be unable to.
+		if n.GossipState().IsPrimary() && (c.hasRival(slots.Owner(id)) || c.missesPeer(n)) && n.Up() {
 			exempt.AddAll(n.SlotMap().Owned(slots.Owner(id)))
 		}
 	}

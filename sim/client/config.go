@@ -64,6 +64,11 @@ type Config struct {
 	RefreshConcurrently  bool           `toml:"refresh_concurrently" advanced:"true" about:"start a new slot map reload for every error, even if one is already in progress"`
 	RefreshSynchronized  bool           `toml:"refresh_synchronized" advanced:"true" about:"all processes run their periodic slot map reloads at the same time"`
 
+	SeedNodes          SeedNodes     `toml:"seed_nodes" default:"addresses" choices:"addresses, name" also:"startup_nodes, endpoint" about:"how the application finds the cluster: by the first addresses of its nodes, or by a DNS name that lists the running nodes"`
+	ForgetsSeeds       bool          `toml:"forgets_seeds" advanced:"true" about:"replace the seed nodes with the discovered ones, instead of returning to them when no known node answers"`
+	KnownAddressesOnly bool          `toml:"known_addresses_only" advanced:"true" about:"fail a command that is redirected to a new address of a node, until the slot map has that address"`
+	OldAddressTimeout  time.Duration `toml:"old_address_timeout" advanced:"true" bare:"ms" range:"0s to 1h" about:"connect timeout for an address that a node no longer has, unless pool.connect_timeout is set; 0 means timeout, or else 127s"`
+
 	CheckReplicas bool `toml:"check_replicas" about:"when loading the slot map, skip replicas that INFO replication shows are not in sync"`
 
 	SubscribeToSentinels bool `toml:"subscribe_to_sentinels" default:"true" about:"sentinel: subscribe to failover notifications; if false, clients find the new primary only when the old one disconnects"`
@@ -214,6 +219,15 @@ const (
 	RefreshFromOwn   RefreshFrom = "per-process" // a fixed, randomly chosen node for each process
 	// the node that sent the redirect, or else the first seed node, even if it is down
 	RefreshFromStartNodes RefreshFrom = "seed-nodes"
+)
+
+// SeedNodes says how an application names the nodes to which it first connects. The zero value means SeedsByAddress.
+type SeedNodes string
+
+// Kinds of seed nodes.
+const (
+	SeedsByAddress SeedNodes = "addresses" // the addresses that the nodes have at the start of the run
+	SeedsByName    SeedNodes = "name"      // a name that resolves to the running nodes, like a headless service
 )
 
 // RefreshSelect selects which slot map a process uses if it asks several nodes.

@@ -14,6 +14,7 @@ import (
 type dial struct {
 	process  uint16
 	node     sim.ActorID
+	address  wire.Address
 	serial   uint32    // identifies the current attempt or backoff; 0 if the slab entry is free
 	id       wire.OpID // selects the random numbers for the current attempt
 	failures uint8
@@ -131,6 +132,7 @@ func (ps *connPools) dialForWaiters(at sim.Time, process uint16, node sim.ActorI
 
 // startDial opens a connection that its pool already counts as open.
 func (ps *connPools) startDial(at sim.Time, d dial) {
+	d.address = ps.net.Addresses.Current().Of(d.node)
 	n := ps.cfg.Pool.ConnectRetries
 	if n > 0 && ps.get(d.process, d.node).ensureOverflow().failedDials < max(1, ps.cfg.Connections) {
 		d.retries = uint8(n)
@@ -149,10 +151,20 @@ func (ps *connPools) attemptDial(at sim.Time, i uint32) {
 	ref, m := ps.sched.New()
 	*m = wire.Message{ID: d.id, Command: wire.HELLO, FirstSent: at, Start: timeoutAt,
 		Process: d.process, Next: ref, Handle: i, Arg: d.serial}
-	ps.net.Dial(at, d.node, ref, m)
+	ps.sendSyn(at, d, ref, m)
 	ps.setDialTimer(timeoutAt, i, dialTimedOut)
 	if cfg := &ps.cfg.Pool; d.claimed && cfg.KeepOnTimeout && cfg.WaitTimeout > 0 {
 		ps.setDialTimer(at.Add(cfg.WaitTimeout), i, dialWaitOver)
+	}
+}
+
+// sendSyn sends m for the current attempt of d. If the node has lost its address since d began, the attempt is left to
+// time out.
+func (ps *connPools) sendSyn(at sim.Time, d *dial, ref sim.Ref, m *wire.Message) {
+	if ps.net.Addresses.IsOld(d.node, d.address) {
+		ps.sched.Free(ref)
+	} else {
+		ps.net.Dial(at, d.node, ref, m)
 	}
 }
 
@@ -166,7 +178,7 @@ func (ps *connPools) setDialTimer(at sim.Time, i uint32, event uint16) {
 func (ps *connPools) handleDial(now sim.Time, ref sim.Ref, m *wire.Message) {
 	i, current := m.Handle, ps.dialer.isCurrent(m)
 	if current && m.Kind == wire.MsgDial {
-		ps.net.Dial(now, ps.dialer.dials.All[i].node, ref, m) // retransmit the SYN
+		ps.sendSyn(now, &ps.dialer.dials.All[i], ref, m) // a retransmission
 		return
 	}
 	kind, event, status := m.Kind, m.Part, m.Status
@@ -216,7 +228,7 @@ func (ps *connPools) failDial(now sim.Time, i uint32, err wire.Status) {
 	if cfg.KeepOpen {
 		failures := min(d.failures, 254) + 1
 		ps.dialer.dials.All[i] = dial{process: d.process, node: d.node, failures: failures,
-			serial: ps.dialer.nextSerial()}
+			address: ps.net.Addresses.Current().Of(d.node), serial: ps.dialer.nextSerial()}
 		delay := backoff{cfg.Backoff, cfg.BackoffMax, JitterEqual}.
 			delay(uint16(failures), ps.dialer.backoffDraws, uint64(d.id))
 		ps.setDialTimer(now.Add(max(minRedialDelay, delay)), i, dialBackoffOver)

@@ -2,6 +2,7 @@ package client
 
 import (
 	"slices"
+	"time"
 
 	"hotslot/sim"
 	"hotslot/sim/wire"
@@ -9,9 +10,10 @@ import (
 
 // A downLink is the state of a process that has lost its connection to a node.
 type downLink struct {
-	attempts    uint16   // consecutive failures, with WhenDisconnected set to Wait
-	since       sim.Time // when the connection was lost, or when the outage last triggered a refresh
-	nextAttempt sim.Time
+	attempts       uint16   // consecutive failures, with WhenDisconnected set to Wait
+	since          sim.Time // when the connection was lost, or when the outage last triggered a refresh
+	attemptsBefore uint16   // the value of attempts at that time
+	nextAttempt    sim.Time
 }
 
 // A linkTable tracks which nodes each process is disconnected from. Only the
@@ -74,11 +76,23 @@ func (c *Client) noteDisconnect(now sim.Time, process uint16, node sim.ActorID) 
 		l.nextAttempt = nextTick(l.nextAttempt, c.cfg.ReconnectTick)
 		c.scheduleReconnect(l.nextAttempt, process, node)
 	}
-	if delay, fired := c.refresher.countError(process, wire.ConnectionError, 0); fired && now >= l.since.Add(delay) {
-		l.since = now
+	delay, fired := c.refresher.countError(process, wire.ConnectionError, 0)
+	if fired && c.outageLength(now, process, node) >= delay {
+		l.since, l.attemptsBefore = now, l.attempts
 		c.refresher.request(now, now, process, wire.ConnectionError, node)
 	}
 	return true
+}
+
+// outageLength returns how long a process has been disconnected from node, as the delay of the CONNECTION trigger
+// counts it. With Config.ReconnectTick, that delay stands for a number of attempts, which take a tick each if they
+// are refused. Attempts that run into the connect timeout count no more.
+func (c *Client) outageLength(now sim.Time, process uint16, node sim.ActorID) time.Duration {
+	l := c.links.down(process, node)
+	if c.links.reconnects && c.hasOldAddress(process, node) {
+		return time.Duration(l.attempts-l.attemptsBefore) * c.cfg.ReconnectTick
+	}
+	return now.Sub(l.since)
 }
 
 // awaitReconnect suspends command m until its process next tries to connect to
@@ -104,8 +118,9 @@ func (c *Client) reconnectDeadline(p *part) sim.Time {
 }
 
 // slotMapLoaded is called after a process has received a new slot map.
-func (c *Client) slotMapLoaded(now sim.Time, process uint16) {
+func (c *Client) slotMapLoaded(now sim.Time, process uint16, before wire.Addresses) {
 	c.Processors.run(now, process, c.cfg.CPUPerSlotMap)
+	c.leaveOldAddresses(now, process, before)
 	if c.cfg.CloseStaleConnections {
 		c.closeStaleConnections(now, process)
 	}
@@ -121,15 +136,15 @@ func (c *Client) closeStaleConnections(now sim.Time, process uint16) {
 	if !slices.Contains(isListed, false) && len(c.links.byProcess[process]) == 0 {
 		return
 	}
+	isStale := func(_ *part, node sim.ActorID) bool { return c.links.down(process, node) != nil || !isListed[node] }
 	for k := range c.calls.outstanding(process) {
-		c.failRemovedParts(now, k, isListed)
+		c.failPartsFor(now, k, isStale)
 	}
 }
 
-// failRemovedParts implements Config.CloseStaleConnections for one call. It fails commands
-// addressed to nodes that are disconnected or missing from the slot map. Commands that
+// failPartsFor fails the commands of k for the nodes whose connections the process closes. Commands that
 // were in flight may be retried.
-func (c *Client) failRemovedParts(now sim.Time, k call, isListed []bool) {
+func (c *Client) failPartsFor(now sim.Time, k call, closes func(p *part, node sim.ActorID) bool) {
 	process := k.op.process
 	for i := range k.parts() {
 		p := &k.parts()[i]
@@ -139,7 +154,7 @@ func (c *Client) failRemovedParts(now sim.Time, k call, isListed []bool) {
 		} else if !p.reconnecting {
 			continue
 		}
-		if c.links.down(process, node) == nil && isListed[node] {
+		if !closes(p, node) {
 			continue
 		}
 		if p.inFlight {

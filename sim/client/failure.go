@@ -12,17 +12,18 @@ import (
 // A Failure describes an application's operation, or a flush of its buffered writes, at the moment that it fails.
 // For an operation with several commands, it describes one of those that failed.
 type Failure struct {
-	ID        wire.OpID
-	Start, At sim.Time
-	Status    wire.Status
-	Process   int
-	Slot      slots.Slot
-	Node      slots.Owner // the node that the command was last routed to; slots.None if it never was
-	ToReplica bool        // the client chose Node as a replica
-	Sent      bool        // the command got a connection at least once
-	Retried   bool
-	Crashed   bool // the process crashed while the operation was under way
-	Acks      int  // replicas that the command waits for (WAIT)
+	ID         wire.OpID
+	Start, At  sim.Time
+	Status     wire.Status
+	Process    int
+	Slot       slots.Slot
+	Node       slots.Owner // the node that the command was last routed to; slots.None if it never was
+	ToReplica  bool        // the client chose Node as a replica
+	Sent       bool        // the command got a connection at least once
+	Retried    bool
+	OldAddress bool // the command was held up by an address that a node no longer has
+	Crashed    bool // the process crashed while the operation was under way
+	Acks       int  // replicas that the command waits for (WAIT)
 }
 
 // affectsApplication reports whether a failure of op matters to the application. Among the cache layer's commands,
@@ -95,6 +96,7 @@ func (k call) failure(at sim.Time, status wire.Status, index int) Failure {
 		p := &k.parts()[index]
 		f.Slot, f.Node, f.ToReplica = k.firstKey(p).Slot, slots.Owner(p.node), p.toReplica
 		f.Sent, f.Retried = p.firstSent != 0, p.retries > 0
+		f.OldAddress = p.oldAddress
 	}
 	return f
 }

@@ -36,7 +36,14 @@ func (c *Client) handleReconnect(now sim.Time, m wire.Message) {
 	case m.Kind == wire.MsgRefresh:
 		ref, query := c.refresher.newQuery(m.Process, handshake)
 		query.Part = reconnectTag
-		c.net.ToNode(now, m.From, ref, query)
+		to := endpoint{m.Process, m.From, c.router.maps[m.Process].addresses.Of(m.From)}
+		query.Arg = uint32(to.address)
+		if c.net.Addresses.IsOld(to.node, to.address) {
+			c.refresher.failQuery(c.oldAddresses.attemptEnd(now, &c.cfg, to, true), to.node, ref)
+		} else {
+			c.net.ToNode(now, to.node, ref, query)
+		}
+	case wire.Address(m.Arg) != c.router.maps[m.Process].addresses.Of(m.From): // The process has left that address.
 	case m.Status == wire.ConnectionError:
 		c.noteDisconnect(now, m.Process, m.From)
 	default:

@@ -11,14 +11,17 @@ import (
 // followRedirect resends a command to the node named in its MOVED or ASK reply.
 // MOVED may also update the slot map, whereas ASK applies to this command only.
 func (c *Client) followRedirect(now sim.Time, k call, ref sim.Ref, m *wire.Message) {
+	// MOVED can update an address. That may fail other commands of k, so it is handled last.
+	defer c.leaveOldAddresses(now, m.Process, c.router.maps[m.Process].addresses)
 	recorder := k.gen().recorder
 	recorder.RecordError(now, m.Status)
 	m.Flags &^= wire.FlagReadonly | wire.FlagAsking
 	unknown := c.isUnknownNode(k, m.To)
+	address := c.redirectAddress(m)
 	switch {
 	case m.Status == wire.Moved && unknown: // the slot map stays as it is
 	case m.Status == wire.Moved:
-		c.router.applyMoved(m.Process, m.Slot, m.To, c.cfg.OnMoved)
+		c.router.applyMoved(m.Process, m.Slot, m.To, address, c.cfg.OnMoved)
 	case c.cfg.Asking == AskingNever, c.cfg.Asking == AskingOnce && c.asking.omits(now, m):
 		m.Flags |= wire.FlagSkipAsking
 	default:
@@ -31,7 +34,7 @@ func (c *Client) followRedirect(now sim.Time, k call, ref sim.Ref, m *wire.Messa
 	c.leavePipeline(now, k, m)
 
 	if unknown || c.cfg.RetryDelays.Has(m.Status) {
-		c.delayRedirect(now, k, ref, m)
+		c.delayRedirect(now, k, address, ref, m)
 		return
 	}
 	target, p := sim.ActorID(m.To), &k.parts()[m.Part]
@@ -40,16 +43,17 @@ func (c *Client) followRedirect(now sim.Time, k call, ref sim.Ref, m *wire.Messa
 	m.Hops, m.Status, m.Next = p.hops, wire.OK, ref
 	k.addPipeline(target)
 	k.joinPipeline(p)
-	c.send(now, k, target, ref, m)
+	c.send(now, k, target, address, ref, m)
 }
 
 // delayRedirect suspends a redirected command for its entry in Config.RetryDelays, if any. The timer
 // remembers the redirect and whether to send ASKING.
-func (c *Client) delayRedirect(now sim.Time, k call, ref sim.Ref, m *wire.Message) {
+func (c *Client) delayRedirect(now sim.Time, k call, address wire.Address, ref sim.Ref, m *wire.Message) {
 	reply := *m
 	p := k.suspend(m.Part, ref, m)
 	p.redirecting = true
 	m.Status, m.To, m.Flags = reply.Status, reply.To, reply.Flags&(wire.FlagAsking|wire.FlagSkipAsking)
+	m.Arg = uint32(address)
 	at := now
 	if c.cfg.RetryDelays.Has(reply.Status) {
 		at = now.Add(c.retries.delayAfter(reply.Status, p.hops, m.DrawIndex()))
@@ -63,12 +67,12 @@ func (c *Client) resumeRedirect(now sim.Time, k call, ref sim.Ref, m *wire.Messa
 		c.awaitDiscovery(now, k, ref, m)
 		return
 	}
-	p, asking := &k.parts()[m.Part], m.Flags
+	p, asking, address := &k.parts()[m.Part], m.Flags, wire.Address(m.Arg)
 	p.node, p.toReplica = sim.ActorID(m.To), false
 	p.redirecting = false
 	c.newAttempt(k, m.Part, ref, m)
 	m.Flags |= asking
-	c.send(now, k, p.node, ref, m)
+	c.send(now, k, p.node, address, ref, m)
 }
 
 // isUnknownNode reports whether Config.KnownNodesOnly keeps k from following a redirect to node. It models
@@ -100,7 +104,7 @@ func (c *Client) awaitDiscovery(now sim.Time, k call, ref sim.Ref, m *wire.Messa
 	}
 	p := k.suspend(timer.Part, ref, m)
 	p.retries++
-	m.Status, m.To, m.Flags = timer.Status, timer.To, timer.Flags
+	m.Status, m.To, m.Flags, m.Arg = timer.Status, timer.To, timer.Flags, timer.Arg
 	c.sched.Post(now.Add(c.retries.backoff(p.retries, m.DrawIndex())), c.id, ref)
 }
 

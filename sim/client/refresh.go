@@ -30,12 +30,14 @@ const handshake = wire.InfoReplica
 type refreshUser interface {
 	// borrow sends a chain of commands on a pooled connection.
 	borrow(now sim.Time, node sim.ActorID, head sim.Ref, m *wire.Message)
+	// sendToOldAddress holds a chain of commands until their connection fails.
+	sendToOldAddress(now sim.Time, to endpoint, head sim.Ref)
 	// recordBlocked records that a refresh has blocked the chain that starts with m.
 	recordBlocked(now, since sim.Time, m *wire.Message)
 	// dropIfAbandoned frees commands that are no longer needed, and reports whether it did.
 	dropIfAbandoned(head sim.Ref) bool
-	// slotMapLoaded reports that a process has a new slot map.
-	slotMapLoaded(now sim.Time, process uint16)
+	// slotMapLoaded reports that a process has a new slot map, given the addresses in the previous one.
+	slotMapLoaded(now sim.Time, process uint16, before wire.Addresses)
 	// handleReconnect handles a timer or reply with reconnectTag.
 	handleReconnect(now sim.Time, m wire.Message)
 }
@@ -57,6 +59,8 @@ type refresher struct {
 	router *router
 	pools  *connPools
 	timers *timers
+
+	oldAddresses *oldAddressLog
 
 	states    []refreshState // by process
 	sentinels []sim.ActorID  // if not empty, they are queried instead of the nodes
@@ -90,11 +94,12 @@ type refreshState struct {
 
 // A queryRound is a set of queries that were sent together.
 type queryRound struct {
-	first     uint64 // sequence number of the first query
-	size      int
-	pending   int // queries without a reply
-	startedAt sim.Time
-	timeoutAt sim.Time
+	first      uint64 // sequence number of the first query
+	size       int
+	pending    int // queries without a reply
+	startedAt  sim.Time
+	timeoutAt  sim.Time
+	waitsUntil sim.Time // it does not time out before this time; see queryOldAddress
 }
 
 // A sourceList is the order in which a refresh tries nodes: by ascending ID from
@@ -106,6 +111,7 @@ type sourceList struct {
 	size      int    // number of nodes, excluding the skipped one
 	startDraw uint64 // selects the first node
 	tried     int    // nodes tried in earlier rounds
+	triedName bool   // see querySeedName
 }
 
 func newSourceList(nodes []sim.ActorID, skip sim.ActorID, startDraw uint64) sourceList {
@@ -293,14 +299,19 @@ func (r *refresher) request(now, at sim.Time, process uint16, err wire.Status, n
 // and a node that failed is skipped.
 func (r *refresher) startAfterError(now sim.Time, process uint16, err wire.Status, node sim.ActorID) {
 	redirected, from := err == wire.Moved || err == wire.Ask, r.cfg.RefreshFrom
-	if redirected && r.cfg.RefreshSources <= 1 && from != RefreshFromFirst && from != RefreshFromOwn {
+	// Asking the node that redirected stands in for a random choice, but only while every known address answers.
+	mustChoose := from == RefreshFromFirst || from == RefreshFromOwn ||
+		from != RefreshFromStartNodes && r.net.Addresses.Changed()
+	if redirected && r.cfg.RefreshSources <= 1 && !mustChoose {
 		r.resetSources(process, node)
 		r.states[process].sources.tried = -1 // this round does not use up a node from the list
 		r.startRound(now, process, 1)
 		r.sendQuery(now, process, r.command, node)
 		return
 	}
-	if redirected || r.cfg.Pool.LockDuringRefresh || from == RefreshFromStartNodes {
+	// A library that first connects to all nodes includes the failed one, which costs time only at an old address.
+	waitsForNode := r.cfg.RefreshConnectsFirst && r.net.Addresses.IsOld(node, r.router.maps[process].addresses.Of(node))
+	if redirected || r.cfg.Pool.LockDuringRefresh || from == RefreshFromStartNodes || waitsForNode {
 		node = noNode
 	}
 	r.resetSources(process, node)
@@ -391,20 +402,29 @@ func (r *refresher) handleTimeout(now sim.Time, process uint16) {
 	for i := 0; waits && i < s.round.size; i++ {
 		waits = r.net.Reachable(s.sources.untried(s.sources.startDraw, i), int(process))
 	}
-	if waits {
+	if waits || now < s.round.waitsUntil {
 		r.startTimeout(now, process)
 	} else {
 		r.endRound(now, process)
 	}
 }
 
-// sendQuery sends command to node on a private connection, or on a pooled one if Pool.LockDuringRefresh is set.
+// sendQuery sends command to node, at its address in the process's slot map.
 func (r *refresher) sendQuery(now sim.Time, process uint16, command wire.Command, node sim.ActorID) {
+	r.sendQueryTo(now, endpoint{process, node, r.router.maps[process].addresses.Of(node)}, command)
+}
+
+// sendQueryTo sends command on a private connection, or on a pooled one if Pool.LockDuringRefresh is set.
+func (r *refresher) sendQueryTo(now sim.Time, to endpoint, command wire.Command) {
+	process, node := to.process, to.node
 	r.states[process].lastQuery = now
 	ref, m := r.newQuery(process, command)
-	if r.cfg.Pool.LockDuringRefresh {
+	switch {
+	case r.net.Addresses.IsOld(node, to.address):
+		r.queryOldAddress(now, to, ref)
+	case r.cfg.Pool.LockDuringRefresh:
 		r.user.borrow(now, node, ref, m)
-	} else {
+	default:
 		r.net.ToNode(now, node, ref, m)
 	}
 }
@@ -461,7 +481,9 @@ func (r *refresher) handleReply(now sim.Time, m *wire.Message) {
 
 // slotMapFrom returns the slot map that node currently reports.
 func (r *refresher) slotMapFrom(node sim.ActorID) slotMap {
-	return r.router.interner.load(r.views, node, r.router.nodes, r.command)
+	m := r.router.interner.load(r.views, node, r.router.nodes, r.command)
+	m.addresses = r.views.Addresses(node)
+	return m
 }
 
 // endRound is called when a round has enough replies or has timed out. It starts
@@ -482,14 +504,14 @@ func (r *refresher) endRound(now sim.Time, process uint16) {
 		s.sources.tried += s.round.size
 		if s.sources.tried < max(1, s.sources.size) {
 			r.queryNextSources(now, process)
-		} else {
+		} else if !r.querySeedName(now, process) {
 			r.stop(now, process)
 		}
 	case r.cfg.CheckReplicas && !s.checkingReplicas && len(s.best.replicaList) > 0:
 		s.checkingReplicas = true
 		r.startRound(now, process, len(s.best.replicaList))
 		for _, node := range s.best.replicaList {
-			r.sendQuery(now, process, wire.InfoReplica, node)
+			r.sendQueryTo(now, endpoint{process, node, s.best.addresses.Of(node)}, wire.InfoReplica)
 		}
 	default:
 		loaded := s.best.without(s.unsynced)
@@ -501,8 +523,9 @@ func (r *refresher) endRound(now sim.Time, process uint16) {
 
 // install replaces a process's slot map.
 func (r *refresher) install(now sim.Time, process uint16, m slotMap) {
+	before := r.router.maps[process].addresses
 	r.router.maps[process] = m
-	r.user.slotMapLoaded(now, process)
+	r.user.slotMapLoaded(now, process, before)
 	if r.router.probes != nil {
 		r.probe(now, process)
 	}
@@ -517,7 +540,7 @@ func (r *refresher) probe(now sim.Time, process uint16) {
 		if probesPrimaries || !roles.isPrimary(node) {
 			ref, m := r.newQuery(process, r.command)
 			m.Part, m.Hops = probeTag, round
-			r.net.ToNode(now, node, ref, m)
+			r.queryAt(now, node, r.router.maps[process].addresses.Of(node), ref)
 		}
 	}
 }

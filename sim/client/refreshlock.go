@@ -16,9 +16,10 @@ type refreshLock struct {
 
 // A blockedChain is a chain of commands that is waiting for a refresh to end.
 type blockedChain struct {
-	head  sim.Ref
-	node  sim.ActorID
-	since sim.Time
+	head    sim.Ref
+	node    sim.ActorID
+	address wire.Address
+	since   sim.Time
 }
 
 // block holds back the chain that starts with m if its process is refreshing,
@@ -28,7 +29,7 @@ func (r *refresher) block(now sim.Time, node sim.ActorID, head sim.Ref, m *wire.
 	if !s.running || m.Command.IsTopologyQuery() {
 		return false
 	}
-	s.lock.blocked = append(s.lock.blocked, blockedChain{head, node, now})
+	s.lock.blocked = append(s.lock.blocked, blockedChain{head, node, r.net.Addresses.Current().Of(node), now})
 	return true
 }
 
@@ -65,7 +66,11 @@ func (r *refresher) stop(now sim.Time, process uint16) {
 	s.running, s.lock.blocked = false, nil
 	for _, b := range blocked {
 		r.user.recordBlocked(now, b.since, r.sched.At(b.head))
-		if !r.user.dropIfAbandoned(b.head) {
+		switch {
+		case r.user.dropIfAbandoned(b.head):
+		case r.net.Addresses.IsOld(b.node, b.address):
+			r.user.sendToOldAddress(now, endpoint{process, b.node, b.address}, b.head)
+		default:
 			r.user.borrow(now, b.node, b.head, r.sched.At(b.head))
 		}
 	}

@@ -63,7 +63,8 @@ func (c *Client) handleReply(now sim.Time, ref sim.Ref, m *wire.Message) {
 	case m.Status == wire.OK:
 		c.completeCommand(now, k, m)
 		c.sched.Free(ref)
-	case (m.Status == wire.Moved || m.Status == wire.Ask) && c.retries.mayRedirect(&k.parts()[m.Part]):
+	case (m.Status == wire.Moved || m.Status == wire.Ask) && c.retries.mayRedirect(&k.parts()[m.Part]) &&
+		!c.refusesRedirect(now, k, m):
 		c.followRedirect(now, k, ref, m)
 	default:
 		c.handleError(now, k, ref, m)

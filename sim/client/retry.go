@@ -248,7 +248,7 @@ func (c *Client) resend(now sim.Time, k call, index uint16, ref sim.Ref, m *wire
 		c.route(k, p)
 	}
 	c.newAttempt(k, index, ref, m)
-	c.send(now, k, p.node, ref, m)
+	c.send(now, k, p.node, c.addressOf(k, p.node), ref, m)
 }
 
 // newAttempt turns m back into the command for a suspended part, in a pipeline of its own.

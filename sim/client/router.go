@@ -6,6 +6,7 @@ import (
 	"hotslot/sim"
 	"hotslot/sim/network"
 	"hotslot/sim/slots"
+	"hotslot/sim/wire"
 )
 
 // A router holds the slot map of every process and chooses the node for each command.
@@ -171,7 +172,7 @@ func (r *router) randomPrimary(op *operation, hops uint16, fallback sim.ActorID)
 }
 
 // applyMoved updates a process's slot map after a MOVED reply, if policy calls for that.
-func (r *router) applyMoved(process uint16, slot slots.Slot, owner slots.Owner, policy OnMoved) {
+func (r *router) applyMoved(process uint16, slot slots.Slot, owner slots.Owner, address wire.Address, policy OnMoved) {
 	if policy != MovedPatch && policy != MovedShard {
 		return
 	}
@@ -189,6 +190,7 @@ func (r *router) applyMoved(process uint16, slot slots.Slot, owner slots.Owner, 
 	}
 	m.roles = r.interner.afterMoved(m.roles, old, owner)
 	m.table[slot] = owner
+	m.addresses = m.addresses.With(sim.ActorID(owner), address)
 }
 
 // nextProbeRound starts a new round of latency probes and returns its number, which is never 0.

@@ -106,7 +106,7 @@ func (c *Client) sendPipeline(now sim.Time, k call) {
 		ref, m := c.nextCommand(now, k)
 		last.Next, last = ref, m
 	}
-	c.send(now, k, node, head, first)
+	c.send(now, k, node, c.addressOf(k, node), head, first)
 }
 
 // nextCommand returns a message for k's next unsent part and adds the part to the newest pipeline.
@@ -164,14 +164,19 @@ func (c *Client) encode(k call, index uint16, ref sim.Ref, m *wire.Message) {
 	}
 }
 
-// send finds a connection to node for the chain of k's commands that starts with m.
-func (c *Client) send(now sim.Time, k call, node sim.ActorID, head sim.Ref, m *wire.Message) {
+// send finds a connection to an address of node for the chain of k's commands that starts with m.
+func (c *Client) send(now sim.Time, k call, node sim.ActorID, address wire.Address, head sim.Ref, m *wire.Message) {
 	switch gen := k.gen(); {
 	case c.links.waits && c.links.inBackoff(now, m.Process, node):
 		for ref, m := range chain(c.sched, head) {
 			k.pipelines()[k.parts()[m.Part].pipeline].pending--
+			if c.net.Addresses.IsOld(node, address) {
+				c.countOldAddress(now, k, m.Part, node)
+			}
 			c.awaitReconnect(now, k, node, ref, m)
 		}
+	case c.net.Addresses.IsOld(node, address):
+		c.sendToOldAddress(now, endpoint{m.Process, node, address}, head)
 	case gen.consumers != nil:
 		c.transmit(now, node, head, privateConn)
 	case gen.firstConn != 0:

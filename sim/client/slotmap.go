@@ -19,6 +19,8 @@ type ClusterViews interface {
 	// query. A primary is its own primary. The result is slots.None if the other node is
 	// unknown, has failed or is omitted from such replies.
 	PrimaryOf(node, other sim.ActorID, query wire.Command) slots.Owner
+	// Addresses returns the addresses in node's redirects and replies to topology queries.
+	Addresses(node sim.ActorID) wire.Addresses
 	// InSync reports whether a replica's link to its primary is up, as in INFO replication.
 	InSync(node sim.ActorID) bool
 }
@@ -28,6 +30,7 @@ type ClusterViews interface {
 type slotMap struct {
 	table *slots.Table
 	*roles
+	addresses wire.Addresses
 	ownsTable bool // table is not shared and may be modified
 }
 
@@ -78,7 +81,9 @@ func (m slotMap) without(replicas []sim.ActorID) slotMap {
 	for _, node := range replicas {
 		primaryOf[node] = slots.None
 	}
-	return newSlotMap(m.table, primaryOf)
+	smaller := newSlotMap(m.table, primaryOf)
+	smaller.addresses = m.addresses
+	return smaller
 }
 
 // roles is an immutable record of which nodes replicate which.

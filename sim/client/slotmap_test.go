@@ -117,3 +117,5 @@ func TestInitialTable(t *testing.T) {
 		}
 	}
 }
+
+func (s *uniformViews) Addresses(sim.ActorID) wire.Addresses { return wire.Addresses{} }

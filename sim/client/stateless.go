@@ -40,7 +40,8 @@ func (c *Client) sendLookup(now sim.Time, k call, tag uint16, ref sim.Ref, m *wi
 	draw := c.refresher.lookupDraw(k.op.process, uint64(k.op.ID)<<8^uint64(l.serial-uint16(l.failures)))
 	seeds := c.shape.Primaries
 	c.startTimeout(now, k)
-	c.net.ToNode(now, sim.ActorID((sim.Below(draw, seeds)+int(l.failures))%seeds), ref, m)
+	node := sim.ActorID((sim.Below(draw, seeds) + int(l.failures)) % seeds)
+	c.refresher.queryAt(now, node, c.cfg.seedAddress(c.net, node), ref)
 }
 
 // handleLookupReply sends the commands that were waiting for a slot map.

@@ -131,5 +131,13 @@ func (t topology) PrimaryOf(node, other sim.ActorID, query wire.Command) slots.O
 	return slots.None
 }
 
+// Addresses returns the addresses in node's replies.
+func (t topology) Addresses(node sim.ActorID) wire.Addresses {
+	if !t.Net.Addresses.Changed() {
+		return wire.Addresses{}
+	}
+	return t.Nodes[node].GossipState().Addresses()
+}
+
 // InSync reports whether the replica's link to its primary is up.
 func (t topology) InSync(node sim.ActorID) bool { return t.Nodes[node].InSync() }

@@ -65,15 +65,17 @@ type Config struct {
 
 	// Gossip enables the nodes' timers and the cluster bus. Failover and slot migration
 	// require it.
-	Gossip    bool
-	Version   string // server version to model, such as "redis-7.2"
-	Control   gossip.Config
-	Sentinel  sentinel.Config // used only if the topology has Sentinels
-	Placement fault.Placement
-	Events    []fault.Event
-	Dumps     []Dump
-	Outside   bool          // clients outside the simulation may send commands; see package gateway
-	Scripts   []wire.Script // see [wire.Op.Count]
+	Gossip   bool
+	Version  string // server version to model, such as "redis-7.2"
+	Control  gossip.Config
+	Sentinel sentinel.Config // used only if the topology has Sentinels
+	// NewAddresses gives a node a new address whenever it restarts. It requires Gossip and hash slots.
+	NewAddresses bool
+	Placement    fault.Placement
+	Events       []fault.Event
+	Dumps        []Dump
+	Outside      bool          // clients outside the simulation may send commands; see package gateway
+	Scripts      []wire.Script // see [wire.Op.Count]
 
 	// OnViolation, if not nil, receives a violated invariant, which then does not fail the run.
 	OnViolation func(error)

@@ -31,6 +31,7 @@ const (
 	DoDisconnectReplica  Do = "disconnect-replica"
 	DoAddNode            Do = "add-node"
 	DoReplicate          Do = "replicate"
+	DoMeet               Do = "meet"
 	DoForget             Do = "forget"
 	DoFailover           Do = "failover"
 	DoTakeover           Do = "takeover"
@@ -222,6 +223,10 @@ var actions = []Action{
 		"make the target nodes replicas of the node in `to` (CLUSTER REPLICATE)",
 		adminCommand(func(t target) { t.node.Admin().Replicate(t.now, t.other()) })).
 		requires(`to = "primary 0"`),
+
+	define(DoMeet, Operation|ClusterOnly, targetKeys+"to",
+		"give the target nodes the current address of each running node in `to`, by default all (CLUSTER MEET)",
+		adminCommand(target.meet)),
 
 	define(DoForget, Operation|ClusterOnly, targetKeys+"to",
 		"make the target nodes forget the node in `to` (CLUSTER FORGET); "+

@@ -32,6 +32,19 @@ func slotCommand(send func(target)) func(target) {
 	})
 }
 
+// meet sends CLUSTER MEET for each running node that Others selects, or for all of them if it is empty.
+func (t target) meet() {
+	peers := t.Others
+	if len(peers) == 0 {
+		peers = []Selector{{Kind: AtAll}}
+	}
+	for _, peer := range t.s.owners(peers) {
+		if int(peer) != t.id && t.s.Nodes[peer].Up() {
+			t.node.Admin().Meet(t.now, peer)
+		}
+	}
+}
+
 // forget sends CLUSTER FORGET.
 func (t target) forget() {
 	peer := t.other()

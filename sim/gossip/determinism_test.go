@@ -20,7 +20,7 @@ func TestDeterminism(t *testing.T) {
 			w.run(9 * time.Second)
 			w.heal()
 			w.restart(0)
-			w.call(2, func(f *ReplStatus, out *Out) { w.nodes[2].Meet(w.now, 15, out) })
+			w.call(2, func(f *ReplStatus, out *Out) { w.nodes[2].Meet(w.now, 15, 0, out) })
 			w.run(30 * time.Second)
 			return w
 		}

@@ -27,7 +27,7 @@
 //
 // # Limitations
 //
-// The package does not model address changes, hostnames, node ID changes (CLUSTER RESET
+// The package does not model reused addresses, hostnames, node ID changes (CLUSTER RESET
 // HARD), module messages, or shard channels in a migrating slot.
 //
 // Nodes are identified by index, so a node's identity is known even before its handshake

@@ -1,6 +1,6 @@
 package gossip
 
-import "hotslot/sim/slots"
+import "hotslot/sim/wire"
 
 // readGossip processes the gossip section of p (clusterProcessGossipSection). Only a known
 // sender can report failures or introduce new nodes.
@@ -10,7 +10,7 @@ func (d *detector) readGossip(p *Packet, knownSender bool) {
 		if n == len(entries) {
 			break
 		}
-		d.readEntry(&entries[n], p.Sender, knownSender)
+		d.readEntry(&entries[n], p, knownSender)
 		entries = entries[n+1:]
 	}
 }
@@ -54,12 +54,12 @@ func newerPong(known, other, latest millis) millis {
 	return max(known, at)
 }
 
-// readEntry processes a gossip entry in full, handling unknown nodes and failure reports.
-func (d *detector) readEntry(e *Entry, from slots.Owner, knownSender bool) {
-	node := e.Node
+// readEntry processes a gossip entry of p in full, handling unknown nodes, failure reports and addresses.
+func (d *detector) readEntry(e *Entry, p *Packet, knownSender bool) {
+	node, from := e.Node, p.Sender
 	if !d.isMember(node) {
 		if knownSender && node != d.self && e.Flags&NoAddr == 0 && !d.isBlacklisted(node) {
-			d.addFromGossip(e)
+			d.addFromGossip(e, p.addressOf(node))
 		}
 		return
 	}
@@ -82,20 +82,24 @@ func (d *detector) readEntry(e *Entry, from slots.Owner, knownSender bool) {
 		d.countReports(node) == 0 {
 		d.pong[node] = newerPong(d.pong[node], e.Pong, d.latestPong())
 	}
+	if !failing && d.hasFlag(node, PFAIL|FAIL) { // The sender may reach the node at another address.
+		d.updateAddress(node, p.addressOf(node), d.env.GossipRedirectsReplica)
+	}
 }
 
 // addFromGossip adds the node described by e. In versions with GossipAddsNodes, this also
 // completes any handshake with it; older versions start a handshake instead.
-func (d *detector) addFromGossip(e *Entry) {
+func (d *detector) addFromGossip(e *Entry, address wire.Address) {
 	node := e.Node
 	if !d.env.GossipAddsNodes {
 		if !d.isKnown(node) {
-			d.startHandshake(node)
+			d.startHandshake(node, address)
 			d.set(node, sendMeet)
 		}
 		return
 	}
 	d.addNode(node)
+	d.setAddress(node, address)
 	d.endHandshake(node, e.Flags)
 	d.set(node, e.Flags&(NoFailover|MigrateTo))
 	d.setFlag(node, PFAIL, e.Flags&PFAIL != 0)

@@ -54,7 +54,7 @@ const minGossipEntries = 3
 // (clusterSendPing).
 func (b *bus) newHeartbeat(t Type, to slots.Owner) *Packet {
 	p := b.newPacket(t)
-	p.Shard = b.peer[b.self].shard
+	p.Shard, p.Addresses = b.peer[b.self].shard, b.addresses
 	fresh, want := len(b.roster)-2, b.env.gossipEntries(len(b.roster))
 	p.Entries = slices.Grow(p.Entries, min(want, len(b.roster))+min(b.pfailNodes, len(b.pfail)))
 	clear(b.drawnNodes)

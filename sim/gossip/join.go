@@ -9,23 +9,28 @@ import (
 	"hotslot/sim/wire"
 )
 
-// Meet executes CLUSTER MEET. The next tick connects to peer and sends it a MEET packet. The
-// peer remains in handshake until it replies.
-func (b *bus) Meet(now sim.Time, peer slots.Owner, out *Out) {
+// Meet executes CLUSTER MEET with an address of peer. The next tick connects to peer and sends it a MEET packet.
+// The peer remains in handshake until it replies.
+//
+// For a known peer, Redis starts a handshake, keeps only its address, and drops the duplicate. Here the address is
+// updated at once, without that round trip.
+func (b *bus) Meet(now sim.Time, peer slots.Owner, address wire.Address, out *Out) {
 	b.enter(now, nil, out)
 	if b.isKnown(peer) {
-		return // Redis would start a handshake and then drop the duplicate
+		b.updateAddress(peer, address, true)
+		return
 	}
-	b.startHandshake(peer)
+	b.startHandshake(peer, address)
 	b.set(peer, sendMeet)
 	b.logEvent(wire.Event{Kind: wire.EventMeet, About: peer})
 }
 
 // startHandshake adds peer in the handshake state, unless it is already known
 // (clusterStartHandshake).
-func (b *bus) startHandshake(peer slots.Owner) {
+func (b *bus) startHandshake(peer slots.Owner, address wire.Address) {
 	if !b.isKnown(peer) {
 		b.addNode(peer)
+		b.setAddress(peer, address)
 		b.setFlag(peer, Handshake, true)
 		b.todo |= todoSave
 	}

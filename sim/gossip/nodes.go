@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"hotslot/sim/slots"
+	"hotslot/sim/wire"
 )
 
 // nodes holds this node's view of every node, including itself, indexed by node (clusterNode
@@ -21,6 +22,8 @@ type nodes struct {
 	slowPath []uint64    // bitmap of nodes whose gossip entries must go through readEntry
 	peer     []peer
 	times    []nodeTimes // allocated on demand; see peer.timesIndex
+
+	addresses wire.Addresses
 
 	reports    reports
 	chains     chains

@@ -43,6 +43,9 @@ type Packet struct {
 	Offset       uint64 // the sender's replication offset
 	Claim        *Claim // the sender's slots, or its primary's if it is a replica
 
+	// Addresses stands for the packet's source address and for those in its gossip section.
+	Addresses wire.Addresses
+
 	About      slots.Owner // the node that a Fail or Update packet describes
 	Update     *Claim      // in an Update, the slots of the node that it describes
 	ClaimEpoch uint64      // in an Update, the configEpoch of the node that it describes

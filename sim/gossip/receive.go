@@ -74,7 +74,7 @@ func (s *State) answerPing(p *Packet, link uint8, back, knownSender bool) {
 	if p.Type == Meet {
 		switch {
 		case !knownSender:
-			s.startHandshake(from)
+			s.startHandshake(from, p.addressOf(from))
 			s.readGossip(p, false)
 		case s.env.MeetRepair && s.hasFlag(from, linked) && s.nowMs-s.timesOf(from).addedAt > s.handshakeTimeout():
 			s.freeLink(from) // the sender has forgotten this node; reconnect and ping it
@@ -92,6 +92,9 @@ func (s *State) readHeartbeat(p *Packet, back, knownSender bool) {
 	if knownSender {
 		const copied = NoFailover | PrimaryIsFAIL
 		s.flags[from] = s.flags[from]&^copied | p.Flags&copied
+	}
+	if knownSender && !back && p.Type == Ping {
+		s.updateAddress(from, p.addressOf(from), true)
 	}
 	if back && p.Type == Pong {
 		s.receivePong(from)

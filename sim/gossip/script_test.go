@@ -146,7 +146,7 @@ func execCommand(w *world, c *golden.Case) string {
 			mode := map[string]FailoverMode{"": FailoverDefault, "FORCE": FailoverForce, "TAKEOVER": FailoverTakeover}
 			s.Failover(w.now, mode[c.String("mode")], f, out)
 		case "meet":
-			s.Meet(w.now, other, out)
+			s.Meet(w.now, other, 0, out)
 		case "forget":
 			s.Forget(w.now, other, out)
 		case "replicate":

@@ -88,15 +88,17 @@ func (b *BusLinks) enforceOrder() {
 	}
 }
 
-// OpenBusLink starts to open a link from one node to another, replacing any earlier one.
+// OpenBusLink starts to open a link from one node to an address of another, replacing any earlier one.
 // The id selects the random latencies.
 //
 // If the handshake succeeds, the initiator receives a MsgOpened and the peer
 // receives a MsgAccept. If it fails, the initiator receives a MsgRefused.
-func (n *Network) OpenBusLink(depart sim.Time, from, to sim.ActorID, generation uint8, id wire.OpID) {
+func (n *Network) OpenBusLink(
+	depart sim.Time, from, to sim.ActorID, address wire.Address, generation uint8, id wire.OpID,
+) {
 	n.CloseBusLink(from, to)
 	n.setBusLink(from, to, busLink{generation, synSent})
-	n.connect(depart, wire.Message{From: from, To: ownerOf(to), Conn: uint32(generation), ID: id})
+	n.connect(depart, wire.Message{From: from, To: ownerOf(to), Arg: uint32(address), Conn: uint32(generation), ID: id})
 }
 
 // PreconnectBusLink opens a link without a handshake, for the start of a run.

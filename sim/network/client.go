@@ -201,17 +201,22 @@ func (n *Network) OnConnectionReset(f func(at sim.Time, process int, node sim.Ac
 	n.endpoints.onReset = f
 }
 
-// closeClients closes the client connections of a node and notifies the Dialer.
+// closeClients resets the client connections of a node.
 func (n *Network) closeClients(at sim.Time, node sim.ActorID) {
+	n.closePools(at, node)
+	if n.endpoints.onReset != nil {
+		n.notifyProcesses(at, node, n.endpoints.onReset)
+	}
+}
+
+// closePools stops counting the client connections of a node and notifies the Dialer.
+func (n *Network) closePools(at sim.Time, node sim.ActorID) {
 	c := &n.Clients.nodes[node]
 	c.openConns -= len(c.sharedConns)
 	c.sharedConns = nil
 	if n.endpoints.dialer != nil {
 		c.openConns = 0
 		n.notifyProcesses(at, node, n.endpoints.dialer.ConnectionsClosed)
-	}
-	if n.endpoints.onReset != nil {
-		n.notifyProcesses(at, node, n.endpoints.onReset)
 	}
 }
 

@@ -22,6 +22,9 @@ func newConnKey(kind connKey, node host, number uint32, dir direction) connKey {
 	return kind | connKey(node)<<33 | connKey(number)<<1 | connKey(dir)
 }
 
+// kind returns the kind that was passed to newConnKey.
+func (k connKey) kind() connKey { return k - k%clientConn }
+
 // node returns the node that was passed to newConnKey.
 func (k connKey) node() host { return host(k % clientConn >> 33) }
 

@@ -12,19 +12,27 @@ func (n *Network) MarkNotStarted(node sim.ActorID) { n.processDown[node] = true 
 
 // ProcessStarted records that a node's process is running. If its host had
 // crashed, it comes back up and resets the client connections from before the
-// crash.
+// crash, unless it has a new address.
 func (n *Network) ProcessStarted(node sim.ActorID) {
 	n.processDown[node] = false
-	if n.faults.crashed[node] {
-		n.faults.crashed[node] = false
+	if !n.faults.crashed[node] {
+		return
+	}
+	n.faults.crashed[node] = false
+	if n.Addresses.Renews {
+		n.returnWithNewAddress(n.sched.Now(), node)
+	} else {
 		n.closeClients(n.sched.Now(), node)
 	}
 }
 
 // ProcessDied records that a node's process has exited. Its kernel closes all of its
-// connections and refuses new ones.
+// connections, and refuses new ones unless the node loses its address.
 func (n *Network) ProcessDied(at sim.Time, node sim.ActorID) {
 	n.processDown[node] = true
+	if n.Addresses.Renews {
+		n.Addresses.renew(node)
+	}
 	n.closeClients(at, node)
 	for peer := range sim.ActorID(n.Hosts.nodes) {
 		if l := n.Bus.link(peer, node); l.state == accepted || l.state == open {
@@ -48,6 +56,9 @@ func (n *Network) HostCrashed(node sim.ActorID) {
 	}
 	n.Replicas.links[node].state = closed
 }
+
+// IsRunning reports whether a node's process exists.
+func (n *Network) IsRunning(node sim.ActorID) bool { return !n.processDown[node] }
 
 // Refuses reports whether a connection attempt from one node to another would be
 // refused: the host is reachable, but the process is not running.

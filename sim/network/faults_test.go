@@ -70,7 +70,7 @@ func (r *rig) checkKinds(t *testing.T, until sim.Time, want ...string) {
 func TestLinkOpens(t *testing.T) {
 	r := newConstantRig()
 	r.logKinds()
-	r.OpenBusLink(1*ms, 0, 1, 7, 1)
+	r.OpenBusLink(1*ms, 0, 1, 0, 7, 1)
 	r.packet(1*ms, 0, 1, 7, 0, 1)
 	r.checkKinds(t, 5*ms, "accept at node 1 at 1.1ms", "opened at node 0 at 1.2ms")
 	if !r.Established(5*ms, &wire.Message{From: 0, To: 1, Conn: 7}) {
@@ -91,7 +91,7 @@ func TestLinkDoesNotOpen(t *testing.T) {
 	r := newConstantRig()
 	r.logKinds()
 	r.ProcessDied(0, 1)
-	r.OpenBusLink(0, 0, 1, 1, 1)
+	r.OpenBusLink(0, 0, 1, 0, 1, 1)
 	r.checkKinds(t, 10*ms, "refused at node 0 at 200µs")
 	r.ProcessStarted(1)
 	for _, tt := range []struct{ lift, accept sim.Time }{
@@ -99,7 +99,7 @@ func TestLinkDoesNotOpen(t *testing.T) {
 	} {
 		began := r.sched.Now()
 		cut := r.AddFault(partition())
-		r.OpenBusLink(began, 0, 1, 2, 2)
+		r.OpenBusLink(began, 0, 1, 0, 2, 2)
 		r.packet(began, 0, 1, 2, 0, 1)
 		r.at(began+tt.lift, func() { r.RemoveFault(cut) })
 		r.checkKinds(t, began+20000*ms, fmt.Sprintf("accept at node 1 at %v", began+tt.accept+100*us),
@@ -108,7 +108,7 @@ func TestLinkDoesNotOpen(t *testing.T) {
 	}
 	cut := r.AddFault(partition())
 	began := r.sched.Now()
-	r.OpenBusLink(began, 0, 1, 3, 3)
+	r.OpenBusLink(began, 0, 1, 0, 3, 3)
 	r.checkKinds(t, began+200_000*ms, fmt.Sprintf("refused at node 0 at %v", began+127_000*ms))
 	r.RemoveFault(cut)
 }
@@ -121,7 +121,7 @@ func TestProcessDeathClosesLinks(t *testing.T) {
 	r.at(1*ms, func() { r.ProcessDied(1*ms, 1) })
 	r.checkKinds(t, 2*ms, "closed at node 0 at 1.1ms")
 	r.ProcessStarted(1)
-	r.OpenBusLink(2*ms, 0, 1, 6, 1)
+	r.OpenBusLink(2*ms, 0, 1, 0, 6, 1)
 	r.at(2*ms+150*us, func() { r.ProcessDied(r.sched.Now(), 1) })
 	r.checkKinds(t, 3*ms, "accept at node 1 at 2.1ms", "opened at node 0 at 2.2ms", "closed at node 0 at 2.25ms")
 }

@@ -95,6 +95,8 @@ func (n *Network) handshake(now sim.Time, ref sim.Ref, m *wire.Message) {
 		n.sendSyn(now, ref, m)
 	case n.faults.blocks(host(m.To), host(m.From), onBus(m)): // the SYN-ACK is lost
 		n.retrySyn(now, ref, m)
+	case n.Addresses.IsOld(sim.ActorID(m.To), wire.Address(m.Arg)):
+		n.retrySyn(now, ref, m)
 	case n.processDown[m.To]:
 		m.Kind = wire.MsgRefused
 		n.sched.Post(n.controlArrival(now, m, backward), m.From, ref)

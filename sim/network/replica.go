@@ -139,13 +139,16 @@ func (n *Network) postWritable(at sim.Time, replica, writer sim.ActorID) {
 	n.sched.Post(n.controlArrival(at, m, forward), writer, ref)
 }
 
-// OpenReplicaLink starts to open a link from a replica to its primary. The outcome is
+// OpenReplicaLink starts to open a link from a replica to an address of its primary. The outcome is
 // reported as for OpenBusLink, in messages with FlagReplicaLink.
-func (n *Network) OpenReplicaLink(depart sim.Time, replica, primary sim.ActorID, generation uint32, id wire.OpID) {
+func (n *Network) OpenReplicaLink(
+	depart sim.Time, replica, primary sim.ActorID, address wire.Address, generation uint32, id wire.OpID,
+) {
 	n.Replicas.links[replica] = replicaLink{primary: primary, generation: generation, state: synSent}
 	n.connect(depart, wire.Message{
 		From:  replica,
 		To:    ownerOf(primary),
+		Arg:   uint32(address),
 		Conn:  generation,
 		ID:    id,
 		Flags: wire.FlagReplicaLink,

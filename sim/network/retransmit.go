@@ -108,6 +108,10 @@ func (n *Network) Bounce(now sim.Time, node sim.ActorID, ref sim.Ref, m *wire.Me
 // retransmit handles a message whose retransmission timer has expired.
 func (n *Network) retransmit(now sim.Time, ref sim.Ref, m *wire.Message) {
 	r := n.routeOf(m)
+	if n.Addresses.isOrphaned(r, m) {
+		n.retransmitOrphan(now, r, ref, m)
+		return
+	}
 	if r.conn == 0 {
 		n.retransmitAlone(now, r, ref, m)
 		return

@@ -27,9 +27,10 @@ func (a *Admin) Failover(now sim.Time, mode gossip.FailoverMode) {
 	a.send(now, func(at sim.Time) { a.bus.state.Failover(at, mode, a.bus.facts(), a.bus.out()) })
 }
 
-// Meet sends CLUSTER MEET.
+// Meet sends CLUSTER MEET with the current address of peer.
 func (a *Admin) Meet(now sim.Time, peer slots.Owner) {
-	a.send(now, func(at sim.Time) { a.bus.state.Meet(at, peer, a.bus.out()) })
+	address := a.proc.env.Net.Addresses.Current().Of(sim.ActorID(peer))
+	a.send(now, func(at sim.Time) { a.bus.state.Meet(at, peer, address, a.bus.out()) })
 }
 
 // Forget sends CLUSTER FORGET.

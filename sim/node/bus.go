@@ -48,6 +48,14 @@ func (b *clusterBus) join() *gossip.State {
 // out returns the buffer in which the state machine leaves its effects.
 func (b *clusterBus) out() *gossip.Out { return &b.proc.env.Gossip.Out }
 
+// addressOf returns the address at which this node expects peer. Without the cluster bus, addresses never change.
+func (b *clusterBus) addressOf(peer slots.Owner) wire.Address {
+	if b.state == nil {
+		return 0
+	}
+	return b.state.Addresses().Of(sim.ActorID(peer))
+}
+
 // facts returns the replication status that the state machine needs as input. The
 // result is valid until the next call.
 func (b *clusterBus) facts() *gossip.ReplStatus {
@@ -156,7 +164,7 @@ func (b *clusterBus) applyLinkAction(at sim.Time, a *gossip.Action) sim.Time {
 	case gossip.Connect:
 		p.usage.RecordConnect(at)
 		at = p.spend(at, serverstats.ClusterBus, p.env.Costs.Connect)
-		net.OpenBusLink(at, p.id, peer, a.Link, p.nextMessageID())
+		net.OpenBusLink(at, p.id, peer, b.addressOf(a.Node), a.Link, p.nextMessageID())
 	case gossip.Disconnect:
 		net.CloseBusLink(p.id, peer)
 	case gossip.CloseInbound:
@@ -199,7 +207,8 @@ func (n *Node) applyGossip(at sim.Time) sim.Time {
 		case gossip.DiscardOffset:
 			repl.DiscardOffset()
 		case gossip.Follow:
-			if a.Node != n.router.shard || repl.Primary || repl.Idle() {
+			hasMoved := n.bus.addressOf(a.Node) != n.repl.primaryAddress
+			if a.Node != n.router.shard || repl.Primary || repl.Idle() || hasMoved {
 				at = n.follow(at, a.Node)
 			}
 		case gossip.PauseWrites:

@@ -115,6 +115,7 @@ func (n *Node) Restart(now sim.Time, keepData bool) {
 		n.startLoading(bytes, false)
 	}
 	if state := n.bus.state; state != nil {
+		state.Announce(n.env.Net.Addresses.Current().Of(n.ID()))
 		state.Restart(now, n.bus.out())
 		repl.Primary, n.router.shard = state.IsPrimary(), state.PrimaryOf(slots.Owner(n.ID()))
 		n.applyGossip(now)

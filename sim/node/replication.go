@@ -20,6 +20,8 @@ type replicator struct {
 	state  *replication.State
 	outbox *outbox
 
+	primaryAddress wire.Address // the address that a replica dials (masterhost)
+
 	lagRandom sim.Stream
 	feedCost  time.Duration        // cost of adding this cycle's writes to the stream
 	effects   []replication.Effect // storage for Node.executeStream
@@ -52,7 +54,7 @@ func (r *replicator) sendControl(at sim.Time) sim.Time {
 			continue
 		}
 		at = p.spend(at, serverstats.Replication, p.env.Costs.Connect)
-		p.env.Net.OpenReplicaLink(at, p.id, sim.ActorID(m.To), m.Conn, p.nextMessageID())
+		p.env.Net.OpenReplicaLink(at, p.id, sim.ActorID(m.To), r.primaryAddress, m.Conn, p.nextMessageID())
 	}
 	return at
 }
@@ -345,6 +347,7 @@ func (n *Node) follow(at sim.Time, primary slots.Owner) sim.Time {
 	state := n.repl.state
 	wasPrimary := state.Primary
 	state.Follow(at, sim.ActorID(primary))
+	n.repl.primaryAddress = n.bus.addressOf(primary)
 	n.router.shard = primary
 	at = n.applyReplication(at)
 	if wasPrimary {
@@ -361,6 +364,13 @@ func (n *Node) follow(at sim.Time, primary slots.Owner) sim.Time {
 	}
 	state.Reconnect(at)
 	return n.applyReplication(at)
+}
+
+// DialsOldAddress reports whether the node is a replica that tries to reach its primary at an address that the
+// primary no longer has.
+func (n *Node) DialsOldAddress() bool {
+	state := n.repl.state
+	return !state.Primary && !state.Idle() && n.env.Net.Addresses.IsOld(state.Link.Primary, n.repl.primaryAddress)
 }
 
 // promote makes the node a primary (replicationUnsetMaster).

@@ -124,7 +124,7 @@ func (s *Sentinel) applyEffects() sim.Time {
 	p.busyUntil = max(p.busyUntil, at)
 	for _, link := range out.Links {
 		if link.Open {
-			net.OpenBusLink(at, p.id, sim.ActorID(link.To), link.Generation, p.nextMessageID())
+			net.OpenBusLink(at, p.id, sim.ActorID(link.To), 0, link.Generation, p.nextMessageID())
 		} else {
 			net.CloseBusLink(p.id, sim.ActorID(link.To))
 		}

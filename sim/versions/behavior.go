@@ -18,6 +18,9 @@ type Behavior struct {
 	ReconnectBudget bool
 	// MeetRepair resends MEET to a node that has no inbound link.
 	MeetRepair bool
+	// GossipRedirectsReplica makes a replica reconnect when gossip reveals a new address of its primary
+	// (clusterProcessGossipSection). Otherwise it keeps dialing the old one.
+	GossipRedirectsReplica bool
 
 	// LimitsLinkWrites caps the writes to a link at 64 KiB per event loop cycle, so excess
 	// pub/sub messages wait (clusterWriteHandler).

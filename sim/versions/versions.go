@@ -129,6 +129,7 @@ var table = []version{
 		r.EpochFromPrimariesOnly, r.ClaimsFromPrimariesOnly, r.FollowsWithinShard = true, true, true
 		r.NoSubReplicas, r.NoSubReplicasByRole, r.ImportProtected = false, true, false
 		r.NewShardResetsOffset, r.HidesForeignKeys = true, false
+		r.GossipRedirectsReplica = true // in the source of October 2024; observed on 9.1.0
 		r.DropsForeignKeys, r.SavesConfigOnShutdown = true, true
 		r.OpenSlotsReplicate, r.Atomic, r.SnapshotChannel = true, NotAtomic, false
 		r.Backlog, r.LazyFlush, r.FlushBlocksOnlyCaller, r.SlotStats = 10*mib, true, false, true

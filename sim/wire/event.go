@@ -144,6 +144,9 @@ const (
 	EventTilt             // the Sentinel's timer was delayed, so it enters TILT mode and only monitors
 	EventTiltEnd          // the Sentinel leaves TILT mode
 
+	// Fingerprints include the numbers of the kinds, so further kinds go here.
+	EventAddressUpdated // About: the node for which a different address is now known
+
 	NumEventKinds // the number of kinds
 )
 
@@ -176,13 +179,14 @@ var eventFormats = [NumEventKinds]EventFormat{
 	EventReplicationCut: {"replication-cut", "", "its replication link to {about} is cut"},
 
 	// Failure detection and roles.
-	EventMeet:         {"meet", "", "meets {about}"},
-	EventPFAIL:        {"pfail", "", "*** NODE {about} possibly failing"},
-	EventPFAILCleared: {"pfail-cleared", "", "{about} is reachable again"},
-	EventFAIL:         {"fail", "reports", "Marking node {about} as failing (quorum reached)."},
-	EventFAILCleared:  {"fail-cleared", "", "Clear FAIL state for node {about}: replica is reachable again."},
-	EventStateFail:    {"state-fail", "", "Cluster state changed: fail{because}"},
-	EventStateOK:      {"state-ok", "", "Cluster state changed: ok"},
+	EventMeet:           {"meet", "", "meets {about}"},
+	EventAddressUpdated: {"address-updated", "", "Address updated for node {about}"},
+	EventPFAIL:          {"pfail", "", "*** NODE {about} possibly failing"},
+	EventPFAILCleared:   {"pfail-cleared", "", "{about} is reachable again"},
+	EventFAIL:           {"fail", "reports", "Marking node {about} as failing (quorum reached)."},
+	EventFAILCleared:    {"fail-cleared", "", "Clear FAIL state for node {about}: replica is reachable again."},
+	EventStateFail:      {"state-fail", "", "Cluster state changed: fail{because}"},
+	EventStateOK:        {"state-ok", "", "Cluster state changed: ok"},
 	EventEpochCollision: {"epoch-collision", "epoch",
 		"WARNING: configEpoch collision with node {about}. configEpoch set to {A}"},
 	EventReplicaMigrated: {"replica-migrated", "", "Migrating to orphaned master {about}"},

@@ -32,6 +32,7 @@ const (
 	MsgCacheFill             // timer: the cache fill identified by Handle takes its next step
 	MsgDial                  // a client's SYN; it returns to the client when it is due for retransmission
 	MsgDialTimer             // timer: the connection attempt identified by Handle has timed out, or its backoff is over
+	MsgNoAnswer              // timer: a client gives up sending this command to an old address of the node in From
 
 	// Connections between nodes, and a node's messages to itself. From is the sender, To is
 	// the receiver, and Conn is the generation of the link.
@@ -97,7 +98,7 @@ type Message struct {
 	From   sim.ActorID // sender
 	Conn   uint32      // connection that carries the message; for a request, 0 means a private connection
 	Handle uint32      // handle of the state that the message refers to (see Kind); 0 for none
-	Arg    uint32      // the Op.Count of a command; for a timer or HELLO, the generation of Handle
+	Arg    uint32      // the Op.Count of a command; for a timer or HELLO, the generation of Handle; else an Address
 	CopyID uint32      // handle of the list of cached copies created by a read with FlagCached
 	Next   sim.Ref     // next message in the same Queue or pipeline
 

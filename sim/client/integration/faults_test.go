@@ -202,3 +202,6 @@ func extraCounts(cl *cluster.Cluster) string {
 	}
 	return text
 }
+
+// Addresses implements client.ClusterViews.
+func (t *faults) Addresses(sim.ActorID) wire.Addresses { return wire.Addresses{} }
