@@ -53,6 +53,12 @@ func describeFault(s *result.Strategy, f *result.Fault, failed string) string {
 	if after := stateAfter(s, f); after != nil && f.Recovered {
 		clauses = append(clauses, "afterward, "+strings.Join(after, ", and "))
 	}
+	switch f.RestartAddress {
+	case result.SameAddress:
+		clauses = append(clauses, "restarted nodes keep their addresses")
+	case result.NewAddress:
+		clauses = append(clauses, "restarted nodes have new addresses")
+	}
 	for i, clause := range clauses {
 		clauses[i] = sentence(clause)
 	}

@@ -147,7 +147,18 @@ type Fault struct {
 	// Unprotected is the number of primaries that had a replica before the fault and have no
 	// running replica at the end of the run.
 	Unprotected int `json:"unprotected_primaries,omitzero"`
+	// RestartAddress is the address with which the nodes of a Redis Cluster return. It is empty if none restarts.
+	RestartAddress RestartAddress `json:"restart_address,omitzero" seeds:"some"`
 }
+
+// A RestartAddress says whether restarted nodes keep their addresses.
+type RestartAddress string
+
+// The values of cluster.restart_address.
+const (
+	SameAddress RestartAddress = "same"
+	NewAddress  RestartAddress = "new"
+)
 
 // A Tail is the last part of an outage, in which every slot is served again but operations still fail or hang. It is
 // zero if no slot was unserved, or if service does not recover.

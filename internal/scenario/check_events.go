@@ -43,6 +43,7 @@ func (b *binder) checkEvents(tree *value, s *Settings) {
 		if !e.When.Never() { // a disabled event may refer to nodes that do not exist
 			b.checkSelectors(t, s, e)
 			b.checkAction(t, s, e)
+			b.checkNewAddresses(tree.at("cluster").at("restart_address"), s, e)
 			b.checkRepetition(t, s, e)
 			b.checkEndedEvent(t, s.Events, e)
 		}
@@ -104,6 +105,20 @@ func (b *binder) checkAction(t *value, s *Settings, e *fault.Event) {
 	b.failIf(cuts && len(e.Others) > 0 && !nodes, do,
 		`clients and proxies can only be cut off from nodes. Set from = "all"`)
 	b.failIf(e.MovesSlots() && itself, do, "the source and target are the same node. Choose different nodes")
+}
+
+// checkNewAddresses rejects an event that gives a node a new address in a deployment for which that is not simulated.
+func (b *binder) checkNewAddresses(at *value, s *Settings, e *fault.Event) {
+	const remedy = `Set restart_address = "same", or disable event %s with at = "never"`
+	switch c := &s.Cluster; {
+	case c.RestartAddress != "new" || !e.Restarts():
+	case !c.HasSlots():
+		b.fail(at, "new addresses are not simulated for cluster.kind = %q. "+remedy, c.Kind, e.Name)
+	case !c.Gossip:
+		b.fail(at, needsGossip)
+	case slices.ContainsFunc(s.Workloads, func(w Workload) bool { return w.Subscribers > 0 }):
+		b.fail(at, "new addresses are not simulated for subscribers. "+remedy, e.Name)
+	}
 }
 
 // checkRepetition validates the interval and the number of an event's occurrences.

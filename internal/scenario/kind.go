@@ -119,6 +119,11 @@ func (c *Cluster) OlderThan(version string) bool {
 // Cluster.
 func (c *Cluster) HasSlots() bool { return c.KeyDistribution() == slots.HashSlots }
 
+// RenewsAddresses reports whether a node that restarts gets a new address.
+func (c *Cluster) RenewsAddresses() bool {
+	return c.RestartAddress == "new" && c.HasSlots() && c.Gossip
+}
+
 // NumSentinels returns the number of simulated Sentinels. It is 0 unless the kind is
 // sentinel and cluster.gossip is enabled.
 func (c *Cluster) NumSentinels() int {

@@ -138,7 +138,8 @@ var nodeRequirements = []requirement{
 
 var clientRequirements = []requirement{
 	{"client.", `read_from initial_slot_map on_moved max_redirects asking refresh_* check_replicas when_disconnected
-		close_stale_connections subscribe_to_sentinels reconnect_tick known_nodes_only`,
+		close_stale_connections subscribe_to_sentinels reconnect_tick known_nodes_only seed_nodes forgets_seeds
+		known_addresses_only old_address_timeout`,
 		"behind a proxy, which routes the commands. Use the [proxy] table instead",
 		func(u *usage) bool { return u.Proxy.Pods == 0 }},
 	{"client.", `stateless cpu_per_slot_map pool.connect_* pool.keep_* pool.initial_size pool.backoff*
@@ -156,6 +157,10 @@ var clientRequirements = []requirement{
 			return u.hasSlots() || u.usesSentinel() ||
 				(u.Client.ReadFrom.UsesReplicas() || u.ReadsFromReplicas()) && u.mayReplicate()
 		}},
+	{"client.", "seed_nodes forgets_seeds known_addresses_only old_address_timeout",
+		`without cluster.restart_address = "new"`, func(u *usage) bool { return u.Cluster.RenewsAddresses() }},
+	{"client.", "old_address_timeout", "while client.pool.connect_timeout is set. Change that instead",
+		func(u *usage) bool { return u.Client.Pool.ConnectTimeout == 0 }},
 	{"client.", "subscribe_to_sentinels", withoutSentinel, (*usage).usesSentinel},
 	{"client.", "read_from check_replicas", withoutReplicas, (*usage).mayReplicate},
 	{"client.", "refresh_synchronized", "without client.refresh_interval", func(u *usage) bool {

@@ -182,7 +182,7 @@ func (r *Run) faultStory(nodes []result.Node) *result.Fault {
 		f.Failovers += indicator(e.Kind == wire.EventBecamePrimary && e.At >= start && e.About != slots.None &&
 			e.About != e.Node)
 	}
-	f.Unprotected = r.unprotectedPrimaries()
+	f.Unprotected, f.RestartAddress = r.unprotectedPrimaries(), r.restartAddress()
 	const minBuckets = 2
 	after := int(time.Duration(max(end, r.cl.Span.From))/r.cl.Span.Bucket) + 1
 	if after+minBuckets <= r.cl.Span.Buckets() {
@@ -194,6 +194,18 @@ func (r *Run) faultStory(nodes []result.Node) *result.Fault {
 		}
 	}
 	return f
+}
+
+// restartAddress returns the address with which nodes return, or "" if no node of a Redis Cluster restarts.
+func (r *Run) restartAddress() result.RestartAddress {
+	isRestart := func(e wire.Event) bool { return e.Kind == wire.EventRestart && e.B == 0 }
+	switch {
+	case r.cl.Shape.Distribution != slots.HashSlots || !slices.ContainsFunc(r.cl.Timeline.Events, isRestart):
+		return ""
+	case r.cl.Config.NewAddresses:
+		return result.NewAddress
+	}
+	return result.SameAddress
 }
 
 func (r *Run) bucketStart(at sim.Time) sim.Time { return at - at%sim.Time(r.cl.Span.Bucket) }

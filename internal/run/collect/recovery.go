@@ -189,7 +189,7 @@ func (r *Run) tailOf(o outage) (tail result.Tail) {
 		return tail
 	}
 	tail.Seconds = o.to.Sub(served).Seconds()
-	for _, t := range r.cl.Streaks(checker.StaleSlotMap) {
+	for _, t := range slices.Concat(r.cl.Streaks(checker.StaleSlotMap), r.cl.Streaks(checker.OldAddress)) {
 		if t.LastStart <= o.to {
 			tail.StaleS = max(tail.StaleS, t.LastStart.Sub(served).Seconds())
 		}

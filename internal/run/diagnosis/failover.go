@@ -368,9 +368,20 @@ func (p *pass) isDown(r result.Ref) bool {
 	return r.Kind == result.NodeRef && r.ID < len(p.cl.Nodes) && !p.cl.Nodes[r.ID].Awake()
 }
 
+// followsHandovers reports whether operations merely wait for nodes that had handed over before they stopped. The
+// clients then have no reason to use those nodes, other than a stale slot map.
+func (o outage) followsHandovers() bool {
+	_, readFrom := o.findReadFrom(o.cl.Config.Workloads, client.ReadFrom.UsesReplicas)
+	stopsPrimary := slices.ContainsFunc(o.cl.Timeline.Events, func(e wire.Event) bool {
+		stops := e.Kind == wire.EventKill || e.Kind == wire.EventHostCrash || e.Kind == wire.EventPause
+		return stops && o.isPrimaryAt(int(e.Node), e.At)
+	})
+	return !o.any() && o.delay > 0 && o.promotions != nil && readFrom == "" && !stopsPrimary
+}
+
 func detectNodeDown(p *pass) {
 	o, ok := p.outage(checker.NodeDown, fault.StopsNodes)
-	if !ok {
+	if !ok || o.followsHandovers() {
 		return
 	}
 	policy, readFrom := p.findReadFrom(p.cl.Config.Workloads, client.ReadFrom.UsesReplicas)
@@ -565,7 +576,7 @@ func detectPartition(p *pass) {
 
 func detectStaleSlotMap(p *pass) {
 	o, _ := p.outage(checker.StaleSlotMap, fault.CausesOutage)
-	if !o.any() {
+	if !o.any() && !o.followsHandovers() {
 		return
 	}
 	// A client that looks for the new owner also tries nodes that have nothing to do with the change.
@@ -575,7 +586,10 @@ func detectStaleSlotMap(p *pass) {
 	c := &p.cl.Config.Client
 	what := say("clients have a stale slot map, and give up before they find the node that serves the slot")
 	o.nodes = former
-	if p.s.Slotless && len(former) > 0 {
+	if !o.any() {
+		what = say("clients have a stale slot map, and wait for a former primary that is down although it has " +
+			"handed over to a replica")
+	} else if p.s.Slotless && len(former) > 0 {
 		what = say("clients keep sending to %s, which is no longer the primary: they have not learned of the change",
 			p.s.Describe(former))
 	} else if len(former) > 0 {

@@ -448,7 +448,7 @@ func (p *runSpec) assemble(seed uint64, dumps []cluster.Dump, f *foresight) (cl 
 		Duration: s.Duration, StopAt: p.stopAt,
 		Dumps:  dumps,
 		Gossip: s.Cluster.Gossip, Version: s.Cluster.Version, Control: s.Cluster.Config,
-		Sentinel:  s.Cluster.SentinelConfig,
+		Sentinel: s.Cluster.SentinelConfig, NewAddresses: s.Cluster.RenewsAddresses(),
 		Placement: s.Cluster.NodePlacement(),
 		Keys:      p.keys, Scripts: p.scripts(), LoadRisesAt: new(s.LoadRisesAt()), PoolSizes: p.poolSizes,
 		KeySets: p.keySets, KeyRates: p.keyRates(s.InitialRate), SustainedRates: p.keyRates(s.SustainedRate),

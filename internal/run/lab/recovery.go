@@ -220,7 +220,8 @@ func causeOf(o outcome, run *result.Strategy) *result.Diagnostic {
 		return cmp.Or(run.Diagnostic(result.Minor, rule.NoQuorum, rule.NoReplica, rule.FailoverBlocked),
 			run.Cause())
 	case clientsStuck:
-		return cmp.Or(run.Diagnostic(result.Minor, rule.StaleSlotMap, rule.TooFewReplicas), run.Cause())
+		lasting := run.Diagnostic(result.Minor, rule.StaleSlotMap, rule.OldAddress, rule.TooFewReplicas)
+		return cmp.Or(lasting, run.Cause())
 	}
 	return run.Cause()
 }

@@ -294,6 +294,12 @@ node = { appendonly = true, appendfsync = "always", fsync_latency = "100us", sav
 	snapshot_rate = "10MB/s" }
 event.e = { at = "2s", do = "slow-disk", node = "primary 0", block_time = "50ms", for = "2s" }`,
 	},
+	"pod with a new address": {works: "topology-refresh stable-addresses", file: newAddresses + `
+client = { library = "go-redis", processes = 1 }
+event.e = { at = "2s", do = "kill", node = "primary 0", for = "2s" }`},
+	"all pods with new addresses": {works: "cluster-meet stable-addresses", file: newAddresses + `
+client = { library = "ioredis", processes = 1 }
+event.e = { at = "2s", do = "kill", node = "all", for = "2s" }`},
 	"old client library": {
 		works:   "topology-refresh",
 		partial: true,
@@ -436,3 +442,10 @@ slo = ["p99 < 100us"]
 event.e = { at = "1s", do = "rebalance", use_empty_primaries = true }`},
 	"data grid": {works: "sharded-counter", never: "io-threads", file: "cluster.kind = 'hazelcast'\n" + hotCounter},
 }
+
+// newAddresses is a cluster whose nodes return from a restart with their data and a new address.
+const newAddresses = `duration = "90s"
+slo = ["recovery_time < 30s", "p99 outside outages < 1s"]
+cluster = { replicas = 1, node_timeout = "5s", restart_address = "new" }
+node.appendonly = true
+workload.w = { kind = "keys", keys = "k:%d", count = 300, rate = "100/s", mix.set = 1 }`

@@ -24,7 +24,7 @@ import (
 
 var topologyMitigations = []mitigation{{
 	name:     "topology-refresh",
-	fixes:    causes{rule.StaleSlotMap, rule.Redirects, rule.NodeDown},
+	fixes:    causes{rule.StaleSlotMap, rule.OldAddress, rule.Redirects, rule.NodeDown},
 	when:     "a cluster client does not reload its slot map promptly after MOVED, a lost connection or a timeout",
 	change:   "reload the slot map after redirections and errors, and periodically",
 	tradeOff: "the nodes answer more topology queries",
@@ -47,7 +47,9 @@ var topologyMitigations = []mitigation{{
 		e = e.alsoIf(c.RefreshMinInterval > time.Second, "client.refresh_min_interval", "1s",
 			"while errors last, allow one reload per second").
 			andIf(c.RefreshInterval != interval, "client.refresh_interval", interval).
-			alsoIf(mayHang, "client.close_stale_connections", true, "close connections to failed nodes")
+			alsoIf(mayHang, "client.close_stale_connections", true, "close connections to failed nodes").
+			alsoIf(p.is(rule.OldAddress) && c.Pool.ConnectTimeout > time.Second, "client.pool.connect_timeout", "1s",
+				"give up a connection attempt after 1 s")
 		// While a primary is down, no slot map has a node that serves its slots. A dead replica can be avoided at once.
 		return e.onlyIf(p.usesSlotMap() && !c.Stateless && (!p.is(rule.NodeDown) || p.isOnReplica())).
 			describe("reload the slot map after redirections and errors, and every %s", inWords(interval))

@@ -47,6 +47,23 @@ var failoverMitigations = []mitigation{{
 	tradeOff: "it has to be done after every failover, and pauses writes briefly",
 	apply:    (*problem).failBack,
 }, {
+	name:     "stable-addresses",
+	fixes:    causes{rule.OldAddress, rule.LostPeers},
+	when:     "nodes return from a restart with new addresses",
+	change:   "give each node an address that survives a restart, and announce it with cluster-announce-ip",
+	tradeOff: "it does not help if a node stays away",
+	caveat:   "each pod needs a Service of its own or a fixed IP address",
+	apply: func(p *problem) edit {
+		return set("cluster.restart_address", "same").onlyIf(p.Cluster.RenewsAddresses())
+	},
+}, {
+	name:     "cluster-meet",
+	fixes:    causes{rule.LostPeers},
+	when:     "all nodes have restarted with new addresses",
+	change:   "once the nodes are back, send one of them CLUSTER MEET for each of the others",
+	tradeOff: "it has to be done after every such restart, and clients still have to find the new addresses",
+	apply:    (*problem).meetAgain,
+}, {
 	name:   "spread-placement",
 	fixes:  causes{rule.NoQuorum, rule.NoReplica},
 	when:   "a zone or machine fails that holds half of the primaries, or a primary and all its replicas",
@@ -303,6 +320,23 @@ func (p *problem) failBack() edit {
 	at := time.Duration((settled + lostAt) / 2 * float64(time.Second)).Round(100 * time.Millisecond)
 	return set("do", "failover").and("at", at).and("node", former).under(patch.Event("fail-back")).
 		onlyIf(lostAt > 0 && former != nil)
+}
+
+// meetAgain returns an event that introduces the nodes to each other a second after the last has restarted. It also
+// gives the clients a name, since they have no valid address either.
+func (p *problem) meetAgain() edit {
+	var back float64
+	for _, step := range p.outcome.Timeline {
+		if step.Kind == wire.EventRestart.String() {
+			back = max(back, step.Until)
+		}
+	}
+	at := time.Duration(back*float64(time.Second)).Round(time.Second) + time.Second
+	hasMeet := slices.ContainsFunc(p.Events, func(e fault.Event) bool { return e.Do == fault.DoMeet })
+	return set("do", "meet").and("at", at).and("node", "primary 0").under(patch.Event("cluster-meet")).
+		alsoIf(p.Client.SeedNodes != client.SeedsByName && p.Proxy.Pods == 0, "client.seed_nodes", "name",
+			"connect to the cluster by a DNS name that lists the running nodes").
+		onlyIf(back > 0 && !hasMeet)
 }
 
 // followsPrimary reports whether s selects whichever node is the primary at the time, so

@@ -1,0 +1,23 @@
+package scenario
+
+import (
+	"strings"
+	"testing"
+)
+
+func TestNewAddressesOutOfScope(t *testing.T) {
+	const base = `cluster.restart_address = "new"
+workload.w = { kind = "keys", keys = "k:%d", rate = "10/s" }
+event.e = { at = "1s", do = "kill", node = "primary 0", for = "1s" }
+`
+	for extra, want := range map[string]string{
+		"cluster.kind = \"sentinel\"\ncluster.replicas = 1": `not simulated for cluster.kind = "sentinel"`,
+		`cluster.gossip = false`:                            "requires the cluster bus",
+		`workload.n = { kind = "keys", keys = "c", rate = "9/s", mix.publish = 1, subscribers = 1 }`: "subscribers",
+	} {
+		_, err := Parse("s.toml", []byte(base+extra), Options{})
+		if err == nil || !strings.Contains(err.Error(), want) {
+			t.Errorf("%s: got %v, want an error with %q", extra, err, want)
+		}
+	}
+}
