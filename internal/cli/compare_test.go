@@ -340,7 +340,7 @@ workload.cart = { kind = "keys", keys = "c:%d", type = "hash", count = 1000, ele
 	}
 }
 
-const zoned = closeZones + `
+const zoned = "\n" + closeZones + `
 duration = "200ms"
 cluster = { primaries = 3, replicas = 1, zones = 3, node_timeout = "1s" }
 client = { processes = 2, timeout = "200ms", refresh_interval = "1s" }
