@@ -379,7 +379,13 @@ func (p *runSpec) storeWindowValues(
 				return err
 			}
 		}
-		values[i] -= before.WindowValue(q)
+		// Each run goes on without load until its operations have ended, so the shorter one can meet a failover that
+		// the longer one does not. The total is then the only bound.
+		earlier := before.WindowValue(q)
+		if earlier > values[i] {
+			continue
+		}
+		values[i] -= earlier
 	}
 	return nil
 }
