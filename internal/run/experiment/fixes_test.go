@@ -257,3 +257,19 @@ api = { kind = "keys", keys = "k:%d", count = 9, rate = "9/s", steps = [{ at = "
 		t.Errorf("got %v s with %v unfinished, want 10 s with %v", r.Duration, slo.Unfinished, want)
 	}
 }
+
+// The run that stops at 200 ms has a failover afterward, and so loses more writes than the one that stops at 900 ms.
+func TestNegativeIncreaseIsInconclusive(t *testing.T) {
+	r := run(t, parse(t, `assertions."*" = ["lost_writes from 200ms to 900ms <= 0"]
+cluster = { replicas = 1, node_timeout = "1s", version = "redis-8" }
+node = { costs.io_thread_handoff = "1s", io_threads = 2 }
+event.unused = { at = "never", do = "kill", node = "primary 0" }
+[workload]
+w0 = { kind = "counter", key = "{a}views", rate = "10/s" }
+traffic = { kind = "keys", keys = "{s}t%d", mix = { get = 0.7, set = 0.3 }, rate = "200/s" }
+bursts = { kind = "burst", keys = "{s}b%d", size = 30, every = "300ms" }
+job = { kind = "burst", keys = "{s}j%d", size = 130, every = "500ms" }`), Options{})
+	if got := r.Assertions[0]; got.Verdict != result.Inconclusive {
+		t.Errorf("got %s with the value %v, want inconclusive", got.Verdict, got.Value)
+	}
+}

@@ -379,13 +379,12 @@ func (p *runSpec) storeWindowValues(
 				return err
 			}
 		}
-		// Each run goes on without load until its operations have ended, so the shorter one can meet a failover that
-		// the longer one does not. The total is then the only bound.
-		earlier := before.WindowValue(q)
-		if earlier > values[i] {
-			continue
+		values[i] -= before.WindowValue(q)
+		// Both runs continue without load until their operations have ended, so the shorter one can have a failover
+		// that the longer one lacks. The increase is then unknown.
+		if values[i] < 0 {
+			values[i] = math.NaN()
 		}
-		values[i] -= earlier
 	}
 	return nil
 }
