@@ -103,7 +103,8 @@ func objectiveColumns(r *result.Result) (all []column) {
 	return all
 }
 
-// counterpart returns the objective of s that the report shows for t, or nil. Of several peaks, that is the worst.
+// counterpart returns the objective of s that corresponds to t, or nil. If t is for a peak, it returns the objective
+// for the worst peak of s.
 func counterpart(s *result.Strategy, t *result.Threshold) *result.Threshold {
 	if t.AtPeak {
 		return findAtPeak(s, t.Quantity)

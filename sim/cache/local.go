@@ -23,9 +23,9 @@ type local struct {
 	flights   []singleFlight // indexed by process
 }
 
-// Assign makes a workload read through the cache that scope describes, in the given processes. A scope without a Config
-// has that of the Layer. Workloads with the same processes, whose scopes point to the same Config, use the same cache.
-// Call it before the run starts.
+// Assign makes a workload read through the cache that scope describes, in the given processes. If scope.Config is nil,
+// the Layer's Config is used. Workloads share a cache if they have the same processes and the same Config pointer.
+// Assign must be called before the run starts.
 func (l *Layer) Assign(workload int, scope Scope, processes wire.ProcessRange) {
 	scope.Config = cmp.Or(scope.Config, l.locals[0].cfg)
 	matches := func(c *local) bool { return c.cfg == scope.Config && c.processes == processes }

@@ -157,8 +157,8 @@ type Container struct {
 // Bytes returns the memory that c needs.
 func (c Container) Bytes() float64 { return c.Data + c.Excess + c.Copied }
 
-// FullestContainer returns the container that needs the most memory. If the nodes fork by themselves, their next fork
-// counts whether or not the run reaches it.
+// FullestContainer returns the container that needs the most memory. If the nodes fork automatically, it includes the
+// copy-on-write memory of their next fork, even if the run ends before it.
 func (r *Run) FullestContainer() (fullest Container) {
 	c := &r.cl.Config
 	if c.MemoryLimit == 0 || c.Node.Maxmemory == 0 {

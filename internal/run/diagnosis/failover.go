@@ -368,8 +368,8 @@ func (p *pass) isDown(r result.Ref) bool {
 	return r.Kind == result.NodeRef && r.ID < len(p.cl.Nodes) && !p.cl.Nodes[r.ID].Awake()
 }
 
-// followsHandovers reports whether operations merely wait for nodes that had handed over before they stopped. The
-// clients then have no reason to use those nodes, other than a stale slot map.
+// followsHandovers reports whether the outage only delays operations, and every primary failed over before it stopped.
+// Unless clients read from replicas, only a stale slot map can then route them to a stopped node.
 func (o outage) followsHandovers() bool {
 	_, readFrom := o.findReadFrom(o.cl.Config.Workloads, client.ReadFrom.UsesReplicas)
 	stopsPrimary := slices.ContainsFunc(o.cl.Timeline.Events, func(e wire.Event) bool {

@@ -97,17 +97,17 @@ func runSeeds(t *testing.T, text string, seeds int) (all []result.Strategy) {
 	return all
 }
 
-// An ending is the state of the servers at the end of a trial.
-type ending struct{ serves, hasUnlinkedReplica bool }
+// An endState is the state of the servers at the end of a trial.
+type endState struct{ serves, hasUnlinkedReplica bool }
 
 // Most runs of each case must end in a state in which a real trial of that case and server ended.
 func TestServersWithNewAddresses(t *testing.T) {
-	seen, examples := map[string][]ending{}, map[string]addressTrial{}
+	seen, examples := map[string][]endState{}, map[string]addressTrial{}
 	for _, trial := range readAddressTrials(t) {
 		serves := trial.Served[len(trial.Served)-1][1] == "111"
 		unlinked := slices.ContainsFunc(trial.Final, func(n struct{ Link string }) bool { return n.Link == "down" })
 		key := trial.Case + "." + trial.server()
-		seen[key] = append(seen[key], ending{serves, serves && unlinked})
+		seen[key] = append(seen[key], endState{serves, serves && unlinked})
 		if _, ok := examples[key]; !ok {
 			examples[key] = trial
 		}
@@ -115,7 +115,7 @@ func TestServersWithNewAddresses(t *testing.T) {
 	keys := slices.Sorted(maps.Keys(seen))
 	for _, key := range tier.Pick(t, []string{"all.redis", "one-survivor.redis8", "one-survivor.valkey"}, keys) {
 		trial := examples[key]
-		var got []ending
+		var got []endState
 		matches := 0
 		// This client finds the nodes as soon as they serve, like the one with which the harness watches them.
 		const watcher = `client.seed_nodes = "name"
@@ -125,7 +125,7 @@ client.refresh_interval = "250ms"`
 			unlinked := slices.ContainsFunc(s.Diagnostics, func(d result.Diagnostic) bool {
 				return d.Rule == rule.LostPeers && len(d.Settings) > 0 && d.Settings[0].Path == "cluster.version"
 			})
-			got = append(got, ending{s.Accounting.Fault.Recovered, unlinked})
+			got = append(got, endState{s.Accounting.Fault.Recovered, unlinked})
 			if slices.Contains(seen[key], got[len(got)-1]) {
 				matches++
 			}

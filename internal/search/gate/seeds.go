@@ -39,8 +39,8 @@ func runEnoughSeeds(ctx context.Context, l *lab.Lab, scenarios [2]*scenario.Scen
 	return r, err
 }
 
-// dependsOnSeeds reports whether more seeds could change the verdict: it rests on differences that may be chance, or
-// nothing fails yet but something looks worse.
+// dependsOnSeeds reports whether more seeds could change the verdict. That is the case if no failure is confirmed,
+// but there is a regression that may be due to chance.
 func (r *runs) dependsOnSeeds(o Options) bool {
 	apparent, certain := r.compare(o, false), r.compare(o, true)
 	decide(apparent)
