@@ -3,6 +3,8 @@
 package realserver
 
 import (
+	"bytes"
+	"errors"
 	"fmt"
 	"math/rand/v2"
 	"net"
@@ -91,23 +93,67 @@ func Eventually(t *testing.T, what string, done func() bool) {
 // Start starts a server with additional arguments.
 func (p Program) Start(t *testing.T, args ...string) *Server {
 	t.Helper()
-	s := &Server{Port: FreePort()}
-	cmd := exec.Command(p.Server,
-		append([]string{"--bind", "127.0.0.1", "--port", s.Port, "--save", "", "--dir", t.TempDir()}, args...)...)
-	if err := cmd.Start(); err != nil {
-		t.Fatal(err)
+	return p.start(t, func() []string { return args })
+}
+
+// start starts a server with the result of args. Another process can take a port between [FreePort] and the start,
+// so if the server exits, start tries again with a new port and new arguments.
+func (p Program) start(t *testing.T, args func() []string) *Server {
+	t.Helper()
+	const attempts = 5
+	var log []byte
+	for range attempts {
+		port, dir := FreePort(), t.TempDir()
+		cmd := exec.Command(p.Server,
+			append([]string{"--bind", "127.0.0.1", "--port", port, "--save", "", "--dir", dir}, args()...)...)
+		var output bytes.Buffer
+		cmd.Stdout, cmd.Stderr, cmd.WaitDelay = &output, &output, time.Second
+		if err := cmd.Start(); err != nil {
+			t.Fatal(err)
+		}
+		exited := make(chan struct{})
+		go func() {
+			_ = cmd.Wait() // returns an error when the process is killed
+			close(exited)
+		}()
+		t.Cleanup(func() {
+			_ = cmd.Process.Kill()
+			<-exited
+		})
+		if conn := connect(t, port, cmd.Process.Pid, exited); conn != nil {
+			t.Cleanup(func() { conn.Close() })
+			return &Server{conn, port}
+		}
+		log = output.Bytes()
 	}
-	t.Cleanup(func() {
-		_ = cmd.Process.Kill()
-		_ = cmd.Wait() // returns an error because the process was killed
-	})
+	t.Fatalf("%s exited %d times. Its last output was:\n%s", p.Server, attempts, log)
+	return nil
+}
+
+// connect returns a connection to the server with the given process ID, or nil if that exits first. It waits for
+// a reply, because a server accepts connections before it has opened the port of the cluster bus.
+func connect(t *testing.T, port string, pid int, exited <-chan struct{}) (conn redis.Conn) {
+	t.Helper()
 	Eventually(t, "the server to start", func() bool {
-		var err error
-		s.Conn, err = redis.Dial("tcp", "127.0.0.1:"+s.Port)
-		return err == nil
+		select {
+		case <-exited:
+			return true
+		default:
+		}
+		c, err := redis.Dial("tcp", "127.0.0.1:"+port)
+		if err != nil {
+			return false
+		}
+		info, err := redis.String(redis.DoWithTimeout(c, 10*time.Second, "info", "server"))
+		_, isRefused := errors.AsType[redis.Error](err) // It may require a password.
+		if !isRefused && !strings.Contains(info, fmt.Sprintf("process_id:%d\r", pid)) {
+			c.Close()
+			return false
+		}
+		conn = c
+		return true
 	})
-	t.Cleanup(func() { s.Close() })
-	return s
+	return conn
 }
 
 // Text runs a command whose arguments contain no spaces, and returns its reply or error as text.
@@ -141,10 +187,24 @@ func (p Program) StartDefaultCluster(t *testing.T, extra ...string) (nodes []*Se
 	t.Helper()
 	var meetFirst string
 	for i := range 3 {
-		busPort := FreePort()
-		args := []string{"--cluster-enabled", "yes", "--cluster-port", busPort, "--repl-diskless-sync-delay", "0",
-			"--cluster-announce-ip", "127.0.0.1", "--repl-ping-replica-period", "1", "--cluster-node-timeout", "4000"}
-		n := p.Start(t, append(args, extra...)...)
+		var busPort string
+		n := p.start(t, func() []string {
+			busPort = FreePort()
+			return append([]string{
+				"--cluster-enabled",
+				"yes",
+				"--cluster-port",
+				busPort,
+				"--repl-diskless-sync-delay",
+				"0",
+				"--cluster-announce-ip",
+				"127.0.0.1",
+				"--repl-ping-replica-period",
+				"1",
+				"--cluster-node-timeout",
+				"4000",
+			}, extra...)
+		})
 		nodes = append(nodes, n)
 		if i < 2 {
 			n.Text(fmt.Sprintf("cluster addslotsrange %d %d", 8192*i, 8192*i+8191))
