@@ -2,6 +2,7 @@ package evidence
 
 import (
 	"errors"
+	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
@@ -102,7 +103,7 @@ type SlowCalls struct {
 // parseSlowLog extracts the commands, times and first keys from a SLOWLOG GET reply. It ignores all
 // other arguments, since they may be user data.
 func (r *reader) parseSlowLog(words []string) error {
-	if r.sectionStart.inSizeLog {
+	if r.sectionStart.inSizeLog || sizeLogName.MatchString(filepath.Base(r.file)) {
 		return errors.New("the logs of large requests and replies have sizes, not times, and are not supported. " +
 			"Run COMMANDLOG GET 128 slow for slow commands, or valkey-cli --bigkeys for large values")
 	}

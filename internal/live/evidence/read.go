@@ -108,7 +108,7 @@ type position struct {
 	file    string
 	line    int
 	address string // node address from the preceding prompt, heading or command line; "" if there is none
-	// inSizeLog reports whether that line, or else the file's name, names a log of sizes; see [sizeLogName].
+	// inSizeLog reports whether that line or a later comment names a log of sizes; see [sizeLogName].
 	inSizeLog bool
 }
 
@@ -159,7 +159,6 @@ func (e *Evidence) ReadFrom(file string, from io.Reader) error {
 		return fmt.Errorf("%s: %w", file, err)
 	}
 	r.expectLimitFiles(filepath.Base(file))
-	r.inSizeLog = sizeLogName.MatchString(filepath.Base(file))
 	if start, _ := in.Peek(len("VALKEY080")); snapshotStart.Match(start) {
 		e.reject(position{file: file, line: 1}, "this is a snapshot, which shows no load. "+runInfo)
 		return nil
@@ -267,6 +266,9 @@ func (r *reader) handleText(line []byte) {
 			// the line breaks were lost
 			r.handleRecord(trimmed)
 		}
+	case bytes.HasPrefix(trimmed, []byte("#")) && sizeLogName.Match(trimmed):
+		r.endSection()
+		r.inSizeLog = true
 	case codeFence.Match(trimmed):
 		r.endSection()
 	default:
