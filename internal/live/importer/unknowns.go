@@ -59,12 +59,7 @@ func (d *Draft) AssessKeys() Assessment {
 		if rest := d.Workloads[len(d.Workloads)-1]; len(d.Primaries()) == 1 && rest.Count > 1 {
 			// There is no other node to compare with.
 			a.Detail = "no source shows which keys get the load"
-			oneKey := patch.Set("keys", []string{unknownKey}).Under(patch.Workload(rest.Name))
-			if d.fullestData >= significantBytes { // The other keys are then idle, but still take memory.
-				_, bytes := d.storedData()
-				remaining := bytes - float64(rest.Count-1)*rest.valueBytes()
-				oneKey = oneKey.Set("cluster.extra_data", int64(max(0, d.fullestData-remaining)))
-			}
+			oneKey := patch.Set("popularity", "hot-key(0.999)").Under(patch.Workload(rest.Name))
 			a.Cases = []result.Case{
 				{Name: "all keys are equally popular"}, {Name: "one key gets the load", Set: oneKey},
 			}

@@ -37,6 +37,11 @@ func TestResidentMemoryCountsAgainstTheContainer(t *testing.T) {
 						t.Errorf("in %s, if %s: got misses of %v, want %v", limit, c.Name, got, want)
 					}
 				}
+				// A case keeps what the user changes. This is about 3 GB less data.
+				smaller := patch.Set("workload.other.stored_size", 4000).Set("node.memory_limit", "7GB").Merge(c.Set)
+				if got := im.missedMetrics(smaller); got != nil {
+					t.Errorf("with smaller values, if %s: got misses of %v", c.Name, got)
+				}
 			}
 			im.want("cases", len(im.AssessKeys().Cases), 2)
 		})
@@ -81,6 +86,9 @@ func TestCommandLogOfSizes(t *testing.T) {
 	}{
 		{"a.txt", "$ valkey-cli commandlog get -1 LARGE-REQUEST\n" + raw, 0},
 		{"dumps/large-reply.txt", raw, 0},
+		{"large-reply.txt", "=== 10.0.0.1:6379 ===\n" + entry, 0},
+		{"a.txt", "# Stats\nkeyspace_hits:1\n# COMMANDLOG GET 10 large-reply\n" + entry, 0},
+		{"a.txt", "127.0.0.1:6379> SLOWLOG GET\n" + entry + "# large-reply\n" + entry, 1},
 		{"a.txt", "127.0.0.1:6379> COMMANDLOG GET 10 slow\n" + entry, 1},
 		{"a.txt", "cache:6379> COMMANDLOG GET 10 large-reply\n" + entry + "cache:6379> SLOWLOG GET\n" + entry, 1},
 	} {
