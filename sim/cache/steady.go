@@ -153,13 +153,13 @@ func totalReads(classes []*keyClass) (sum float64) {
 
 // A Usage describes how a local cache was used before the run began.
 type Usage struct {
-	Processes int
+	Processes wire.ProcessRange // those that have the cache
 	Rates     KeyRates
 	Serves    func(workload int) bool // whether a workload reads through the cache
 	Missing   []wire.Key              // keys that do not exist, and so are not cached
 
-	// IsElsewhere reports whether a workload runs in other processes. It may be nil if none does.
-	IsElsewhere func(workload int) bool
+	// ProcessesOf returns the processes that a workload runs in. It may be nil if all run in the same.
+	ProcessesOf func(workload int) wire.ProcessRange
 }
 
 // steadyClasses returns the probability with which a process holds each key after a long time.
@@ -172,10 +172,12 @@ func (c *Config) steadyClasses(u Usage) []*keyClass {
 	}
 	writes := u.Rates(func(_ int, command wire.Command) bool { return command.Writes() })
 	seen := writes
-	if u.IsElsewhere != nil && !c.Tracks() {
-		seen = u.Rates(func(w int, command wire.Command) bool { return command.Writes() && !u.IsElsewhere(w) })
+	if u.ProcessesOf != nil && !c.Tracks() {
+		seen = u.Rates(func(w int, command wire.Command) bool {
+			return command.Writes() && u.ProcessesOf(w) == u.Processes
+		})
 	}
-	classes := classify(reads, writes, seen, u.Processes, c.Tracks())
+	classes := classify(reads, writes, seen, u.Processes.Count, c.Tracks())
 	for _, class := range classes {
 		// This is λT/(1+λT) from Jung, Berger and Balakrishnan, "Modeling TTL-based Internet caches", 2003.
 		hitsPerMiss := float64(class.reads * stay(class.drops, c.TTL.Mean()))
@@ -238,10 +240,10 @@ func (l *Layer) FillSteady(rates KeyRates, missing []wire.Key) (extraMisses floa
 
 // usageOf describes the use of c at the given rates.
 func (l *Layer) usageOf(c *local, rates KeyRates, missing []wire.Key) Usage {
-	u := Usage{Processes: c.processes.Count, Rates: rates, Missing: missing,
+	u := Usage{Processes: c.processes, Rates: rates, Missing: missing,
 		Serves: func(workload int) bool { return l.byWorkload[workload] == c }}
 	if l.env.Reserved > 0 {
-		u.IsElsewhere = func(workload int) bool { return l.byWorkload[workload].processes != c.processes }
+		u.ProcessesOf = func(workload int) wire.ProcessRange { return l.byWorkload[workload].processes }
 	}
 	return u
 }

@@ -40,10 +40,10 @@ func (c *Config) ratesPastClients() cache.KeyRates {
 			continue
 		}
 		seen = append(seen, local)
-		usage := cache.Usage{Processes: local.processes.Count, Rates: rates,
+		usage := cache.Usage{Processes: local.processes, Rates: rates,
 			Serves: func(workload int) bool { return c.cacheOf(workload) == local }}
 		if c.Client.Reserved > 0 {
-			usage.IsElsewhere = func(workload int) bool { return c.cacheOf(workload).processes != local.processes }
+			usage.ProcessesOf = func(workload int) wire.ProcessRange { return c.cacheOf(workload).processes }
 		}
 		rates = local.Misses(usage)
 	}
@@ -55,7 +55,8 @@ func (c *Config) ratesAtNodes() cache.KeyRates {
 	if !c.hasProxy() {
 		return c.ratesPastClients()
 	}
-	return c.Proxy.Cache.Misses(cache.Usage{Processes: c.callerConfig().Processes, Rates: c.ratesPastClients(),
+	workers := wire.ProcessRange{Count: c.callerConfig().Processes}
+	return c.Proxy.Cache.Misses(cache.Usage{Processes: workers, Rates: c.ratesPastClients(),
 		Serves: func(int) bool { return true }})
 }
 
