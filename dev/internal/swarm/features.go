@@ -52,6 +52,12 @@ const batchJob = `
 	workload.job.pipeline = 1 | 4
 	workload.job.every = "500ms"`
 
+// manyProcesses spreads a workload so thinly that it uses less than 0.15% of the client CPU, unless it has
+// processes of its own.
+const manyProcesses = `
+	client.processes = 20
+	client.cpu_per_command = "100us"`
+
 // bufferedCounter is a counter whose flushes meet a fault.
 const bufferedCounter = `
 	workload.clicks.kind = "counter"
@@ -74,8 +80,9 @@ const slowReader = `
 var features = []feature{
 	{"several seeds", "", `seeds = 2`},
 	{"zones", "bytes.cross_zone > 0B/s", `cluster.zones = 2` + traffic},
-	{"own processes", "", `workload.traffic.processes = 1 | 3` + traffic},
-	{"job with own processes", "", `workload.job.processes = 1 | 2` + batchJob},
+	{"own processes", "client.utilization > 0.3%", `workload.traffic.processes = 1 | 3` + traffic + manyProcesses},
+	{"job with own processes", "client.utilization > 0.2%", `workload.job.processes = 1 | 2` + batchJob + `
+		workload.job.keys_per_command = 1 | 4` + manyProcesses},
 	{"TLS", "", `node.tls = true`},
 	{"failover on SIGTERM", "timeline.count{kind: writes-paused} > 0", `cluster.version = "valkey-9" | "valkey-9.1"
 		cluster.replicas = 1 | 2
