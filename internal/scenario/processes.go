@@ -2,9 +2,11 @@ package scenario
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
 
 	"hotslot/sim/client"
+	"hotslot/sim/fault"
 	"hotslot/sim/wire"
 )
 
@@ -33,6 +35,53 @@ func (b *binder) numberProcesses(all *value, s *Settings) {
 		next += w.Processes
 		b.failIf(next > maxProcesses, v, "%d client processes in all exceed the limit of %d. Lower this or "+
 			"client.processes", next, maxProcesses)
+	}
+}
+
+// ownProcessesOf returns the processes that the named workload or application has to itself, or the zero range.
+func (s *Settings) ownProcessesOf(name string) wire.ProcessRange {
+	for i := range s.Workloads {
+		w := &s.Workloads[i]
+		if a := s.ApplicationOf(w.Name); w.Name == name || a != nil && a.Name == name {
+			return w.own
+		}
+	}
+	return wire.ProcessRange{}
+}
+
+// LocatedEvents returns a copy of s.Events in which a selector such as "client 0 of job" has the number of that
+// workload's first process. In s.Events, it stays the same whatever the number of other processes.
+func (s *Settings) LocatedEvents() []fault.Event {
+	locate := func(selectors []fault.Selector) []fault.Selector {
+		selectors = slices.Clone(selectors)
+		for i, p := range selectors {
+			if p.Kind == fault.AtClient {
+				selectors[i].J = s.ownProcessesOf(p.Key).First
+			}
+		}
+		return selectors
+	}
+	events := slices.Clone(s.Events)
+	for i, e := range events {
+		events[i].Nodes, events[i].Others = locate(e.Nodes), locate(e.Others)
+	}
+	return events
+}
+
+// missingProcess implements [Settings.MissingTarget] for a client, if there may be several groups of processes.
+func (s *Settings) missingProcess(p fault.Selector) string {
+	switch own := s.ownProcessesOf(p.Key).Count; {
+	case p.Key == "" && p.I >= s.Client.Processes:
+		owner := slices.IndexFunc(s.Workloads, func(w Workload) bool { return w.own.Count > 0 })
+		return fmt.Sprintf(`client %d does not exist: client.processes is %d, numbered from 0. `+
+			`For a workload's own processes, write "client 0 of %s"`, p.I, s.Client.Processes, s.Workloads[owner].Name)
+	case p.Key == "" || p.I < own:
+		return ""
+	case own == 0:
+		return fmt.Sprintf(`no workload named %q has processes of its own. For a shared process, write "client %d"`,
+			p.Key, p.I)
+	default:
+		return fmt.Sprintf("client %d of %s does not exist: that workload has %d, numbered from 0", p.I, p.Key, own)
 	}
 }
 

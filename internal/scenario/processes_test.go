@@ -33,11 +33,18 @@ func TestOwnProcesses(t *testing.T) {
 	}
 }
 
+func crash(target string) string {
+	return `event.crash={ at = "1s", do = "crash-client", node = "` + target + `" }`
+}
+
 func TestOwnProcessesErrors(t *testing.T) {
 	for set, want := range map[string]string{
 		"workload.zeta.zone=3":          "there is no zone 3",
 		"workload.acme.zone=1":          "feed runs in the same processes",
 		"workload.zeta.processes=10000": "10005 client processes in all",
+		crash("client 2"):               `client.processes is 2, numbered from 0. For a workload's own processes`,
+		crash("client 2 of zeta"):       "that workload has 2",
+		crash("client 0 of api"):        `no workload named "api" has processes of its own`,
 	} {
 		_, err := Parse("x", []byte(ownProcesses), Options{Set: []string{set}})
 		if err == nil || !strings.Contains(err.Error(), want) {

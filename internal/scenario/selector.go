@@ -24,7 +24,10 @@ var selectorForms = map[string]fault.SelectorKind{
 	"client N": fault.AtClient, "clients in zone N": fault.AtClients, "clients": fault.AtClients,
 }
 
-var digits = regexp.MustCompile(`\b(0|[1-9]\d{0,8})\b`)
+var (
+	digits     = regexp.MustCompile(`\b(0|[1-9]\d{0,8})\b`)
+	ownProcess = regexp.MustCompile(`^client (0|[1-9]\d{0,8}) of (.+)$`)
+)
 
 // ParseSelector parses the target of an event or placement, such as "primary 0".
 func ParseSelector(text string) (fault.Selector, error) {
@@ -36,6 +39,9 @@ func ParseSelector(text string) (fault.Selector, error) {
 	var numbers [2]int
 	for i, number := range digits.FindAllString(text, 2) {
 		numbers[i], _ = strconv.Atoi(number) // at most nine digits, so it cannot fail
+	}
+	if m := ownProcess.FindStringSubmatch(text); m != nil { // J is set by [Settings.LocatedEvents].
+		return fault.Selector{Kind: fault.AtClient, I: numbers[0], Key: m[2]}, nil
 	}
 	p := fault.Selector{I: numbers[0], J: numbers[1]}
 	form := digits.ReplaceAllString(text, "N")
@@ -113,7 +119,10 @@ func (s *Settings) MissingTarget(p fault.Selector) string {
 	case fault.AtSentinel, fault.AtSentinels:
 		what, count = "sentinel", c.NumSentinels()
 	case fault.AtClient:
-		what, count = "client", s.AllProcesses()
+		if p.Key != "" || s.AllProcesses() > s.Client.Processes {
+			return s.missingProcess(p)
+		}
+		what, count = "client", s.Client.Processes
 	case fault.AtProxy:
 		what, count = "proxy", s.Proxy.Pods
 	case fault.AtZone:

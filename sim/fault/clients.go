@@ -31,7 +31,7 @@ func selectProcesses(selectors []Selector, c *client.Config) []bool {
 	selected := make([]bool, c.Processes)
 	for i := range selected {
 		for _, p := range selectors {
-			selected[i] = selected[i] || p.Kind == AtClient && p.I == i ||
+			selected[i] = selected[i] || p.Kind == AtClient && p.J+p.I == i ||
 				p.Kind == AtClients && (p.I < 0 || c.Zone(i) == p.I)
 		}
 	}

@@ -12,7 +12,7 @@ import (
 type Selector struct {
 	Kind SelectorKind
 	I, J int    // indexes or a slot number, depending on Kind
-	Key  string // if set, selects this key's slot instead of slot number I
+	Key  string // if set, selects this key's slot instead of slot number I, or names the workload of AtClient
 }
 
 // A SelectorKind determines what a Selector selects and how its I and J fields are interpreted.
@@ -33,7 +33,7 @@ const (
 	AtAllAdded                          // added nodes I to J
 	AtClients                           // client processes in zone I, or all of them if I is negative
 	AtAll                               // all nodes that have been started, and all Sentinels
-	AtClient                            // client process I
+	AtClient                            // client process I of the group that starts with process J
 	AtSentinels                         // all Sentinels
 	AtSentinel                          // Sentinel I
 	AtProxy                             // proxy pod I

@@ -102,11 +102,13 @@ var AllClients = result.Ref{Kind: result.ClientRef, Name: "every client", ID: -1
 // and anything else by its nodes.
 func (r *Run) Targets(i int) (all []result.Ref) {
 	kinds := map[fault.SelectorKind]result.RefKind{fault.AtZone: result.ZoneRef, fault.AtMachine: result.MachineRef,
-		fault.AtClient: result.ClientRef, fault.AtProxy: result.ProxyRef}
+		fault.AtProxy: result.ProxyRef}
 	e := &r.cl.Config.Events[i]
 	for _, s := range e.Nodes {
 		if kind, ok := kinds[s.Kind]; ok {
 			all = append(all, result.Ref{Kind: kind, Name: fmt.Sprint(kind, " ", s.I), ID: s.I})
+		} else if s.Kind == fault.AtClient {
+			all = append(all, r.clientRef(s.J+s.I))
 		} else if s.Kind == fault.AtClients {
 			all = append(all, AllClients)
 		}

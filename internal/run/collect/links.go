@@ -1,7 +1,6 @@
 package collect
 
 import (
-	"fmt"
 	"time"
 
 	"hotslot/result"
@@ -51,7 +50,7 @@ func (r *Run) Links() (all []Link) {
 				busy = in
 			}
 			all = append(all, Link{
-				Host:        result.Ref{Kind: result.ClientRef, Name: fmt.Sprint("client ", process), ID: process},
+				Host:        r.clientRef(process),
 				Replies:     replies,
 				Bandwidth:   float64(c.Network.ClientBandwidth),
 				Share:       r.shareOfProcess(process),

@@ -1,8 +1,10 @@
 package collect
 
 import (
+	"fmt"
 	"time"
 
+	"hotslot/result"
 	"hotslot/sim/wire"
 )
 
@@ -22,6 +24,19 @@ func (cs *clientStats) busiestProcesses() (processes wire.ProcessRange, owner in
 // workload that has them to itself, or -1 if they are the shared ones.
 func (r *Run) BusiestProcesses() (processes wire.ProcessRange, owner int) {
 	return r.clients.busiestProcesses()
+}
+
+// clientRef returns a reference to a client process, under the name that an event would use.
+func (r *Run) clientRef(process int) result.Ref {
+	ref := result.Ref{Kind: result.ClientRef, Name: fmt.Sprint("client ", process), ID: process}
+	for i := range r.cl.Config.Workloads {
+		if own := r.cl.Config.Workloads[i].Own; own.Contains(process) {
+			owner := r.clients.workloads[r.clients.workloadOf[i]].Spec.Name
+			ref.Name = fmt.Sprintf("client %d of %s", process-own.First, owner)
+			break
+		}
+	}
+	return ref
 }
 
 // shareOfProcess returns the approximate share of all operations that a client process starts.

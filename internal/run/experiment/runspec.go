@@ -449,7 +449,7 @@ func (p *runSpec) assemble(seed uint64, dumps []cluster.Dump, f *foresight) (cl 
 		Seed: seed, Topology: s.Cluster.Topology(), Node: s.Node.Config, Costs: p.costs, Network: s.Network,
 		Client: s.AllClients(),
 		Proxy:  s.Proxy, Origin: s.Origin,
-		Events: fault.Occurrences(s.Events, seed, sim.Time(s.Warmup+s.Duration)), Warmup: s.Warmup,
+		Events: fault.Occurrences(s.LocatedEvents(), seed, sim.Time(s.Warmup+s.Duration)), Warmup: s.Warmup,
 		Duration: s.Duration, StopAt: p.stopAt,
 		Dumps:  dumps,
 		Gossip: s.Cluster.Gossip, Version: s.Cluster.Version, Control: s.Cluster.Config,
