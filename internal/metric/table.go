@@ -968,8 +968,8 @@ var (
 		Name: "memory.container.max", Label: "container memory",
 		Topic: AboutContainer, Unit: Share, Span: WholeRun, MayExceedWhole: true,
 		Description: "data, node.resident_excess and copy-on-write memory on the fullest node, as a share of " +
-			"memory_limit; with node.save or AOF rewrites, it includes the next snapshot even if the run ends " +
-			"before that",
+			"memory_limit or the node type's memory; with node.save or AOF rewrites, it includes the next snapshot " +
+			"even if the run ends before that",
 	})
 	OutputBuffersMax = define(Info{
 		Name: "output_buffers.max", Label: "output buffers",

@@ -188,7 +188,7 @@ func (s *Scenario) Preview(n float64) (preview *Scenario, slower float64, err er
 // commands would block for longer. A CPU limit would throttle more often, because the work
 // in each period would vary more, and time slices would not slow down with the commands.
 func canRunInSlowMotion(s *Settings) bool {
-	return s.Node.Maxmemory == 0 && s.Network.NodeBandwidth == 0 && s.Network.ClientBandwidth == 0 &&
+	return !s.countsMemory() && s.Network.NodeBandwidth == 0 && s.Network.ClientBandwidth == 0 &&
 		s.Node.CPULimit == 0 && (s.Cluster.Cores == 0 || s.Node.IOThreads == 1) &&
 		s.Proxy.Pods == 0 && s.Origin.Concurrency == 0 && !s.CachesValues() &&
 		s.Client.CPUPerCommand.Mean() == 0 &&

@@ -16,8 +16,7 @@ func MissingSetting(topic metric.Topic, s *Settings) string {
 		setting   string
 	}{
 		{metric.AboutMemory, s.Node.Maxmemory > 0, `node.maxmemory = "1GB"`},
-		{metric.AboutContainer, s.Node.MemoryLimit > 0, `node.memory_limit = "8GiB"`},
-		{metric.AboutContainer, s.Node.Maxmemory > 0, `node.maxmemory = "1GB"`},
+		{metric.AboutContainer, s.TotalMemory() > 0, `node.memory_limit = "8GiB"`},
 		{metric.AboutCost, s.Billing.Node.Known(), `prices.machine = "$0.20/h"`},
 		{metric.AboutBandwidth, s.Network.NodeBandwidth > 0, `network.node_bandwidth = "10Gbit/s"`},
 		{metric.AboutCores, s.Cluster.Cores > 0, "cluster.cores = 1 or more"},

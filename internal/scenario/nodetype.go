@@ -18,7 +18,7 @@ type Node struct {
 	Type        string `toml:"type" takes:"hardware" common:"true" also:"instance_type, node_type, machine_type, instance, sku" about:"node type, such as \"cache.r7g.large\", which sets cores, speed, memory, bandwidth and price; see simulate list node-types"`
 	MemoryLimit int64  `toml:"memory_limit" takes:"hardware" unit:"bytes" range:"0 or 2KiB to 1024TiB" upstream:"resources.limits.memory" about:"memory limit of the node's container; maxmemory defaults to 75% of it"`
 	// ResidentExcess is a measurement, like node.fork_stall, so a strategy that changes it asks another question.
-	ResidentExcess int64 `toml:"resident_excess" class:"assumption" takes:"environment" unit:"bytes" range:"0B to 1024TiB" also:"rss, used_memory_rss, fragmentation" upstream:"mem_fragmentation_bytes" about:"resident memory of each node beyond its data; a fixed amount that counts against memory_limit"`
+	ResidentExcess int64 `toml:"resident_excess" class:"assumption" takes:"environment" unit:"bytes" range:"0B to 1024TiB" also:"rss, used_memory_rss, fragmentation" upstream:"mem_fragmentation_bytes" about:"resident memory of each node beyond its data; counts against memory_limit or the node type"`
 	node.Config
 
 	// Hardware is the catalog entry for Type, or nil if Type is empty. Its figures have
@@ -179,6 +179,21 @@ func (b *binder) applyMemoryLimit(tree *value, s *Settings) {
 		"is less than node.maxmemory, so the container would be killed. Raise it or lower maxmemory")
 }
 
+// TotalMemory returns the bytes that a node's data, resident excess and copy-on-write memory must fit in, or 0 if that
+// is not judged. It is node.memory_limit, or else all the memory of the node type. The latter applies only with an
+// excess or with maxmemory turned off, because the provider's reserve is otherwise taken to be enough.
+func (s *Settings) TotalMemory() int64 {
+	n := &s.Node
+	mayExceedType := n.ResidentExcess > 0 || n.Maxmemory == 0 && s.Cluster.Gossip
+	if n.Hardware != nil && mayExceedType {
+		return n.Hardware.Memory
+	}
+	return n.MemoryLimit
+}
+
+// countsMemory reports whether a run keeps track of the memory that each key uses.
+func (s *Settings) countsMemory() bool { return s.Node.Maxmemory > 0 || s.TotalMemory() > 0 }
+
 // CanEvict reports whether the nodes can evict any keys. The volatile policies evict only those with a TTL.
 func (s *Settings) CanEvict() bool {
 	if strings.HasPrefix(s.Node.MaxmemoryPolicy, "volatile-") {
@@ -320,7 +335,7 @@ func (s *Settings) nodeTypeNotes() (notes []string) {
 			fmt.Sprintf("node.type: CPU credits are not simulated, so %s is limited to its baseline of %g cores. "+
 				"Set node.cpu_limit = 0 to simulate a node that has credits left", t.Name, t.CPUBaseline))
 	}
-	if t.Memory > 0 && !s.Cluster.Gossip {
+	if t.Memory > 0 && !s.Cluster.Gossip && s.TotalMemory() == 0 {
 		notes = append(notes,
 			"node.type: the memory limit is not simulated without the cluster bus. Set cluster.gossip = true")
 	}

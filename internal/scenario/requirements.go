@@ -92,10 +92,8 @@ var nodeRequirements = []requirement{
 		`without a node.maxmemory_policy that evicts, such as "allkeys-lru"`,
 		func(u *usage) bool { return u.usesPolicy("allkeys-") || u.usesPolicy("volatile-") }},
 
-	{"node.", "resident_excess", "without a limit in node.memory_limit",
-		func(u *usage) bool { return u.Node.MemoryLimit > 0 }},
-	{"node.", "resident_excess", "without a limit in node.maxmemory",
-		func(u *usage) bool { return u.Node.Maxmemory > 0 }},
+	{"node.", "resident_excess", "without a limit in node.memory_limit, or a node.type",
+		func(u *usage) bool { return u.TotalMemory() > 0 }},
 
 	{"node.", "client_output_buffer_limit_normal_soft_time", "without node.client_output_buffer_limit_normal_soft",
 		func(u *usage) bool { return u.Node.Soft > 0 }},

@@ -173,7 +173,7 @@ func (s *Settings) estimateMemory() (m memoryEstimate) {
 	for _, group := range s.keyGroups() {
 		keys := float64(group[0].StoredKeys())
 		m.keys += float64(40 * keys)
-		if s.Node.Maxmemory > 0 || slices.ContainsFunc(group, (*Workload).HasTTL) || s.Origin.Enabled() {
+		if s.countsMemory() || slices.ContainsFunc(group, (*Workload).HasTTL) || s.Origin.Enabled() {
 			m.keyTables += float64(55 * keys)
 		}
 	}

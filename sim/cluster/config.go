@@ -47,8 +47,11 @@ type Config struct {
 	// StopAt, if positive, ends the run early. Up to that time, the run is identical to a
 	// full-length one.
 	StopAt sim.Time
-	// MemoryLimit is the memory of each node's container in bytes, or 0. It only serves to judge the run.
+	// MemoryLimit is the memory of each node's container or machine in bytes, or 0. With it, the nodes count their
+	// memory even without maxmemory, but they do not enforce it.
 	MemoryLimit int64
+	// InContainer reports whether that memory is a container's.
+	InContainer bool
 	// ResidentExcess is the bytes of that memory that each node needs for something other than data.
 	ResidentExcess int64
 
@@ -139,6 +142,9 @@ func (c *Config) span() clientstats.Span {
 	span.Windows = c.Windows
 	return span.SplitAt(c.Cuts)
 }
+
+// countsMemory reports whether the nodes keep track of the memory that their keys use.
+func (c *Config) countsMemory() bool { return c.Node.Maxmemory > 0 || c.MemoryLimit > 0 }
 
 // checkerSettings returns the part of the configuration that the checker needs.
 func (c *Config) checkerSettings() checker.Settings {

@@ -103,9 +103,9 @@ func (o *Outlook) KeysAtRisk(seconds, growth, limit float64) (keys, displaced fl
 	return keys, live * min(1, max(0, kept+bytes-limit)/max(1, bytes))
 }
 
-// DataBytes returns the memory that node i uses for data now, or 0 if maxmemory is not set.
+// DataBytes returns the memory that node i uses for data now, or 0 if memory is not limited.
 func (cl *Cluster) DataBytes(i int) float64 {
-	if cl.Config.Node.Maxmemory == 0 {
+	if !cl.Config.countsMemory() {
 		return 0
 	}
 	db := cl.Nodes[i].DB()
@@ -117,7 +117,7 @@ func (cl *Cluster) DataBytes(i int) float64 {
 func (cl *Cluster) project() {
 	c := &cl.Config
 	cl.Cached, cl.SteadyCached = cl.Client.LocalCache.Sizes(c.SustainedRates, c.uncacheable(), c.cachedBytes)
-	if c.Node.Maxmemory == 0 {
+	if !c.countsMemory() {
 		return
 	}
 	owners := make([]int, slots.Count) // 1 + the running primary that claims each slot

@@ -144,7 +144,7 @@ func (k *Keys) ranks() []uint16 {
 	return ranks
 }
 
-// Fill loads the initial keys into the primaries that have maxmemory set. A primary
+// Fill loads the initial keys into the primaries that count their memory. A primary
 // that cannot hold all of its keys gets those that fit; see [Keys.ranks]. A value larger than
 // maxmemory is loaded anyway and stays until a command triggers its eviction, as if
 // maxmemory had just been lowered. The nodes slice is indexed by node ID and includes
@@ -167,7 +167,8 @@ func Fill(nodes []*DB, view *slots.Table, required *Needs) {
 	rankBytes := make([][]int64, len(nodes)) // bytes of keys in each rank; nil if all keys fit
 	allFit := true
 	for i, db := range nodes {
-		if required.Of(view, slots.Owner(i)).Simulated.Bytes > float64(db.Memory.Maxmemory) {
+		limit := float64(db.Memory.Maxmemory)
+		if limit > 0 && required.Of(view, slots.Owner(i)).Simulated.Bytes > limit {
 			rankBytes[i] = make([]int64, numRanks)
 			allFit = false
 		}

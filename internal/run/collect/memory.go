@@ -47,7 +47,7 @@ func steadyGrowth(cl *cluster.Cluster, samples []cluster.MemorySample, value fun
 	return max(0, late)
 }
 
-// A projection says what becomes of the data of one node. Only a running primary with a maxmemory has any.
+// A projection says what becomes of the data of one node. Only a running primary with limited memory has any.
 type projection struct {
 	needed, used float64 // bytes at [metric.Horizon], without and with the limit of maxmemory
 	// Seconds since the start of the run until the data reaches maxmemory, and until the part that cannot be
@@ -59,7 +59,7 @@ type projection struct {
 
 // project returns the projection of each node.
 func (r *Run) project() []projection {
-	limit := float64(r.cl.Config.Node.Maxmemory)
+	limit := cmp.Or(float64(r.cl.Config.Node.Maxmemory), math.Inf(1))
 	all := slices.Repeat([]projection{{fullAt: never, rejectsAt: never}}, len(r.cl.Nodes))
 	for i, o := range r.cl.Outlooks {
 		growth := 0.0
@@ -161,7 +161,7 @@ func (c Container) Bytes() float64 { return c.Data + c.Excess + c.Copied }
 // copy-on-write memory of their next fork, even if the run ends before it.
 func (r *Run) FullestContainer() (fullest Container) {
 	c := &r.cl.Config
-	if c.MemoryLimit == 0 || c.Node.Maxmemory == 0 {
+	if c.MemoryLimit == 0 {
 		return fullest
 	}
 	var writes []float64

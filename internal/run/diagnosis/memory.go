@@ -146,7 +146,7 @@ func (f *finding) describeData(p *pass, i int) *finding {
 	return f.add(next > 0 && p.s.Nodes[i].Memory > 2*next, "; no other primary holds more than %s", size("next", next)).
 		setting(true, "node.maxmemory", "the memory limit (maxmemory) is %s, and maxmemory-policy is %s",
 			size("limit", float64(n.Maxmemory)), n.MaxmemoryPolicy).
-		setting(p.cl.Config.MemoryLimit > 0, "node.memory_limit", "the container has %s (node.memory_limit)",
+		setting(p.cl.Config.InContainer, "node.memory_limit", "the container has %s (node.memory_limit)",
 			size("container", float64(p.cl.Config.MemoryLimit)))
 }
 
@@ -181,7 +181,8 @@ func detectCopyOnWrite(p *pass) {
 		p.report(result.Failing, refs(p.nodeRef(c.Node)), "%s holds %s of data", p.name(c.Node), size("data", c.Data)).
 			add(c.Excess > 0, " and %s of other resident memory", size("excess", c.Excess)).
 			add(c.Copied > 0, " and copies %s during a snapshot", size("copied", c.Copied)).
-			add(true, ", in a container of %s", size("limit", limit))
+			add(p.cl.Config.InContainer, ", in a container of %s", size("limit", limit)).
+			add(!p.cl.Config.InContainer, ", on a machine with %s", size("limit", limit))
 	}
 }
 

@@ -459,7 +459,8 @@ func (p *runSpec) assemble(seed uint64, dumps []cluster.Dump, f *foresight) (cl 
 		KeySets: p.keySets, KeyRates: p.keyRates(s.InitialRate), SustainedRates: p.keyRates(s.SustainedRate),
 	}
 	c.Node.ExtraData = s.Cluster.ExtraData
-	c.MemoryLimit, c.ResidentExcess = s.Node.MemoryLimit, s.Node.ResidentExcess
+	c.MemoryLimit, c.InContainer = s.TotalMemory(), s.Node.MemoryLimit > 0
+	c.ResidentExcess = s.Node.ResidentExcess
 	c.Keys.Missing, c.Keys.ExpireAt = p.missingKeys(seed), p.expireAt(seed)
 	splitter := &s.Client // the client or proxy that splits multi-key operations
 	if s.Proxy.Pods > 0 {

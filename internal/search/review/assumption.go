@@ -287,8 +287,12 @@ func (in inputs) environment() []assumption {
 	if timeout, path := in.FailureTimeout(); path != "" {
 		all = append(all, in.guess("Failure timeout", text.Seconds(timeout.Seconds()), path))
 	}
+	if excess := in.Node.ResidentExcess; excess > 0 && in.TotalMemory() > 0 {
+		all = append(all, in.guess("Resident memory beyond the data",
+			text.Bytes.Short(float64(excess))+" on every node, whatever its size and data"))
+	}
 	var unlimited []string
-	if in.Node.Maxmemory == 0 {
+	if in.Node.Maxmemory == 0 && in.TotalMemory() == 0 {
 		unlimited = append(unlimited, "memory")
 	}
 	if network.NodeBandwidth == 0 {

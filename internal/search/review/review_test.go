@@ -348,6 +348,15 @@ var smallCases = []reviewCase{
 		`prices={ machine = "", core = "$25/month", memory = "$3/month" }`,
 		"node.cpu_limit=2", "node.memory_limit=16GiB", "cluster.extra_data=10GB", "node.resident_excess=4GiB",
 	}},
+	// A third of 22 GB and the excess are 15.3 GB, and a large node has 14 GB. Four shards in three zones
+	// would not survive the loss of one, and five cost less than three of the next size.
+	{name: "node type with resident memory", plan: "5+1 of cache.r6g.large", set: []string{
+		`prices={ machine = "" }`, "node.type=cache.r6g.xlarge", "cluster.extra_data=22GB", "node.resident_excess=8GB",
+	}, check: func(t *testing.T, r *result.Review) {
+		if !strings.Contains(markdown(t, r), "8 GB on every node") {
+			t.Error("the assumptions lack the excess")
+		}
+	}},
 	{name: "consumers grow with the load", options: Options{Load: 2}, plan: "3+1",
 		text: `workload.jobs = { preset = "sidekiq", rate = "10/s", consumers = 4, processing_time = "250ms" }`,
 		set:  []string{"client.timeout=1s", "client.refresh_interval=500ms"}},

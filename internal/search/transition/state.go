@@ -101,15 +101,30 @@ func (s *state) describe() result.ClusterState {
 	return result.ClusterState{Design: s.trial.Settings().Design(), Use: s.use}
 }
 
-// containerUse returns the data and the resident excess of the fullest node, as a share of node.memory_limit. It is 0
-// without that limit.
+// containerUse returns the data and the resident excess of the fullest node, as a share of
+// [scenario.Settings.TotalMemory], or 0 if there is none. Unlike memory.container.max, it has no copy-on-write memory,
+// which a short run cannot measure.
 func (s *state) containerUse() float64 {
-	n := &s.trial.Settings().Node
-	if n.MemoryLimit == 0 {
+	settings := s.trial.Settings()
+	if settings.TotalMemory() == 0 {
 		return 0
 	}
-	data := float64(min(1, s.use[result.MemoryResource]) * float64(n.Maxmemory))
-	return (data + float64(n.ResidentExcess)) / float64(n.MemoryLimit)
+	return (s.fullestData() + float64(settings.Node.ResidentExcess)) / float64(settings.TotalMemory())
+}
+
+// fullestData returns the bytes of data that the fullest node holds.
+func (s *state) fullestData() (bytes float64) {
+	settings := s.trial.Settings()
+	switch limit := settings.Node.Maxmemory; {
+	case limit > 0:
+		return float64(min(1, s.use[result.MemoryResource]) * float64(limit))
+	case s.bytes != nil:
+		return float64(largest(s.bytes, new(settings.Cluster.Topology()).Table()))
+	}
+	for _, n := range s.run.Strategy.Nodes {
+		bytes = max(bytes, n.Memory)
+	}
+	return bytes
 }
 
 // largest returns the most that any primary has of an amount that is given for each slot.

@@ -134,6 +134,9 @@ func TestOrder(t *testing.T) {
 		{"change that needs a larger container", selfHosted,
 			"node.memory_limit=40MB node.maxmemory=30MB node.resident_excess=28MB",
 			"workload.app.value_size=2000 node.memory_limit=60MB", "machine, application", nil},
+		{"larger container without maxmemory", selfHosted,
+			"node.memory_limit=40MB node.maxmemory=0 node.resident_excess=28MB",
+			"workload.app.value_size=2000 node.memory_limit=60MB", "machine, application", nil},
 		// The first primary has too much data for a new pod, and the two hot keys need too much CPU for an old one.
 		{"no order fits", selfHosted + `workload.hot = { kind = "keys", keys = "{t%t}:%d", tags = 2, count = 2,
 			slots = [16100, 16300], rate = "500/s", mix = { get = 1 } }`,
