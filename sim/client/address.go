@@ -228,23 +228,34 @@ func (r *refresher) queryOldAddress(now sim.Time, to endpoint, ref sim.Ref) {
 	r.failQuery(failsAt, to.node, ref)
 }
 
-// querySeedName starts a last round, which asks one of the running nodes that the seed name resolves to. It reports
-// whether it did. As long as no address has changed, the name leads to no node that has not been tried.
-func (r *refresher) querySeedName(now sim.Time, process uint16) bool {
-	s := &r.states[process]
-	if r.cfg.SeedNodes != SeedsByName || r.cfg.ForgetsSeeds || !r.net.Addresses.Changed() || s.sources.triedName {
+// queryNextSeed starts a round that asks the next untried seed node, and reports whether there was one. A name counts
+// as one seed, and leads to any running node. As long as no address has changed, the seeds are among the known nodes.
+func (r *refresher) queryNextSeed(now sim.Time, process uint16) bool {
+	s, seeds := &r.states[process], r.router.seedNodes
+	if r.cfg.ForgetsSeeds || !r.net.Addresses.Changed() {
 		return false
 	}
-	s.sources.triedName = true
-	start := sim.Below(r.draws.source.Sub(int(process)).At(s.queries), r.router.nodes)
+	if r.cfg.SeedNodes == SeedsByName {
+		seeds = r.resolveName(process)
+	}
+	if s.sources.triedSeeds >= len(seeds) {
+		return false
+	}
+	node := seeds[s.sources.triedSeeds]
+	s.sources.triedSeeds++
+	s.sources.tried-- // this round does not use up a node from the list
+	r.startRound(now, process, 1)
+	r.sendQueryTo(now, endpoint{process, node, r.cfg.seedAddress(r.net, node)}, r.command)
+	return true
+}
+
+// resolveName returns one running node, chosen at random, or nil if there is none.
+func (r *refresher) resolveName(process uint16) []sim.ActorID {
+	start := sim.Below(r.draws.source.Sub(int(process)).At(r.states[process].queries), r.router.nodes)
 	for i := range r.router.nodes {
 		if node := sim.ActorID((start + i) % r.router.nodes); r.net.IsRunning(node) {
-			r.startRound(now, process, 1)
-			r.startTimeout(now, process)
-			ref, m := r.newQuery(process, r.command)
-			r.net.ToNode(now, node, ref, m)
-			return true
+			return []sim.ActorID{node}
 		}
 	}
-	return false
+	return nil
 }

@@ -59,7 +59,7 @@ type Config struct {
 	RefreshCommand       RefreshCommand `toml:"refresh_command" advanced:"true" default:"cluster slots" choices:"cluster slots, cluster shards, cluster nodes" about:"command used to load the slot map"`
 	RefreshSources       int            `toml:"refresh_sources" default:"1" range:"1 to 11000" about:"number of nodes queried in parallel for the slot map; 11000 means all of them"`
 	RefreshSelect        RefreshSelect  `toml:"refresh_select" advanced:"true" default:"largest" choices:"largest, first, all" about:"which of several replies to use: the one with the most nodes, the first, or (all) the largest once even frozen nodes have replied"`
-	RefreshFrom          RefreshFrom    `toml:"refresh_from" advanced:"true" default:"random" choices:"random, first, per-process, seed-nodes" about:"node to query first: random, the same for all processes, fixed per process, or (seed-nodes) the redirecting node or node 0"`
+	RefreshFrom          RefreshFrom    `toml:"refresh_from" advanced:"true" default:"random" choices:"random, first, per-process, seed-nodes" about:"node to query first: random, the same for all processes, fixed per process, or (seed-nodes) the redirecting node or a seed"`
 	RefreshConnectsFirst bool           `toml:"refresh_connects_first" advanced:"true" toml-proxy:"-" about:"connect to all refresh_sources before querying any, so a frozen node delays the reload by timeout or deadline"`
 	RefreshConcurrently  bool           `toml:"refresh_concurrently" advanced:"true" about:"start a new slot map reload for every error, even if one is already in progress"`
 	RefreshSynchronized  bool           `toml:"refresh_synchronized" advanced:"true" about:"all processes run their periodic slot map reloads at the same time"`

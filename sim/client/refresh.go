@@ -105,13 +105,13 @@ type queryRound struct {
 // A sourceList is the order in which a refresh tries nodes: by ascending ID from
 // a random start, wrapping around and skipping the node that triggered the refresh.
 type sourceList struct {
-	nodes     []sim.ActorID
-	skip      sim.ActorID
-	skipIndex int    // index of the skipped node in nodes, or -1
-	size      int    // number of nodes, excluding the skipped one
-	startDraw uint64 // selects the first node
-	tried     int    // nodes tried in earlier rounds
-	triedName bool   // see querySeedName
+	nodes      []sim.ActorID
+	skip       sim.ActorID
+	skipIndex  int    // index of the skipped node in nodes, or -1
+	size       int    // number of nodes, excluding the skipped one
+	startDraw  uint64 // selects the first node
+	tried      int    // nodes tried in earlier rounds
+	triedSeeds int    // see queryNextSeed
 }
 
 func newSourceList(nodes []sim.ActorID, skip sim.ActorID, startDraw uint64) sourceList {
@@ -357,8 +357,12 @@ func (r *refresher) applyRefreshFrom(process uint16, draw uint64) uint64 {
 	return draw
 }
 
-// queryNextSources starts a round with the next untried nodes.
+// queryNextSources starts a round with the next untried nodes. With RefreshFromStartNodes, the seeds come before
+// the known nodes (JedisClusterInfoCache.renewClusterSlots).
 func (r *refresher) queryNextSources(now sim.Time, process uint16) {
+	if r.cfg.RefreshFrom == RefreshFromStartNodes && r.queryNextSeed(now, process) {
+		return
+	}
 	sources := &r.states[process].sources
 	n := max(1, min(r.cfg.RefreshSources, sources.size-sources.tried))
 	r.startRound(now, process, n)
@@ -504,7 +508,7 @@ func (r *refresher) endRound(now sim.Time, process uint16) {
 		s.sources.tried += s.round.size
 		if s.sources.tried < max(1, s.sources.size) {
 			r.queryNextSources(now, process)
-		} else if !r.querySeedName(now, process) {
+		} else if r.cfg.SeedNodes != SeedsByName || !r.queryNextSeed(now, process) {
 			r.stop(now, process)
 		}
 	case r.cfg.CheckReplicas && !s.checkingReplicas && len(s.best.replicaList) > 0:
