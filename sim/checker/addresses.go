@@ -1,6 +1,7 @@
 package checker
 
 import (
+	"fmt"
 	"slices"
 
 	"hotslot/sim"
@@ -36,6 +37,24 @@ func (c *Checker) hasLostPeer() bool { return slices.ContainsFunc(c.Nodes, c.mis
 func (c *Checker) missesPeer(n *node.Node) bool {
 	return c.Net.Addresses.Changed() &&
 		slices.ContainsFunc(c.Nodes, func(peer *node.Node) bool { return c.hasOldAddress(n, peer) })
+}
+
+// checkAddresses checks that a node has the address of every peer that can send it a PING. Only two nodes that have
+// each other's old addresses can stay apart.
+func (c *Checker) checkAddresses() string {
+	for id, n := range c.Nodes {
+		if !n.Awake() || !c.missesPeer(n) {
+			continue
+		}
+		for other, peer := range c.Nodes {
+			pings := peer != n && peer.Awake() && peer.GossipState().Knows(slots.Owner(id)) && !c.hasOldAddress(peer, n)
+			if pings && c.hasOldAddress(n, peer) {
+				return fmt.Sprintf("%s has not learned the address of %s from its PINGs", c.NodeName(id),
+					c.NodeName(other))
+			}
+		}
+	}
+	return ""
 }
 
 // IsScattered reports whether several nodes are running, and none has the address of another.

@@ -1,6 +1,7 @@
 package checker
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"time"
@@ -105,11 +106,11 @@ func (c *Checker) checkControl() string {
 	if violation := c.checkExports(); violation != "" {
 		return violation
 	}
-	c.Coverage[Agreement] = c.Settled() && !c.hasForgottenNode() && !c.hasLostPeer()
+	c.Coverage[Agreement] = c.Settled() && !c.hasForgottenNode()
 	if !c.Coverage[Agreement] {
 		return ""
 	}
-	return c.checkAgreement()
+	return cmp.Or(c.checkAddresses(), c.checkAgreement())
 }
 
 // hasForgottenNode reports whether an initial node has forgotten another one that is still
@@ -171,12 +172,13 @@ func (c *Checker) lastOverload() sim.Time {
 }
 
 // checkAgreement checks that all running nodes agree on the owner of each slot, and that
-// no two primaries with slots share a configEpoch. See mayDisagree for the exceptions.
+// no two primaries with slots share a configEpoch. It leaves out the nodes that have an old address
+// for another. See mayDisagree for the other exceptions.
 func (c *Checker) checkAgreement() string {
 	first := -1
 	epochs := map[uint64]int{} // maps each configEpoch to its node
 	for id, n := range c.Nodes {
-		if !n.Awake() || n.GossipState() == nil || c.IsIsolated(id) {
+		if !n.Awake() || n.GossipState() == nil || c.IsIsolated(id) || c.missesPeer(n) {
 			continue
 		}
 		if first < 0 {

@@ -99,6 +99,11 @@ func TestCheckDetectsCorruption(t *testing.T) {
 		want    string
 	}{
 		{"vanished operation", busy, func(cl *cluster.Cluster) { cl.Recorders[0].Started++ }, "operations started"},
+		{"address never learned", settled, func(cl *cluster.Cluster) {
+			cl.Net.Addresses.Renews = true
+			cl.Net.HostCrashed(1)
+			cl.Net.ProcessStarted(1)
+		}, "has not learned the address of primary 1"},
 		{"leaked message", busy, func(cl *cluster.Cluster) { cl.Sched.New() }, "messages are in use"},
 		{"negative latency", busy, func(cl *cluster.Cluster) {
 			cl.Recorders[0].Latency.Record(0, &clientstats.Breakdown{Network: -1})
