@@ -8,7 +8,7 @@ import (
 func TestNewAddressesOutOfScope(t *testing.T) {
 	const base = `cluster.restart_address = "new"
 workload.w = { kind = "keys", keys = "k:%d", rate = "10/s" }
-event.e = { at = "1s", do = "kill", node = "primary 0", for = "1s" }
+event.e = { at = "1s", do = "kill", node = "primary 0" }
 `
 	for extra, want := range map[string]string{
 		"cluster.kind = \"sentinel\"\ncluster.replicas = 1": `not simulated for cluster.kind = "sentinel"`,
@@ -19,5 +19,14 @@ event.e = { at = "1s", do = "kill", node = "primary 0", for = "1s" }
 		if err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%s: got %v, want an error with %q", extra, err, want)
 		}
+	}
+}
+
+// "all" means all nodes, so such an event would crash no process.
+func TestCrashClientRejectsNodes(t *testing.T) {
+	_, err := Parse("s.toml", []byte(`workload.w = { kind = "keys", keys = "k:%d", rate = "10/s" }
+event.e = { at = "1s", do = "crash-client", node = "all" }`), Options{})
+	if err == nil || !strings.Contains(err.Error(), `Set node = "clients"`) {
+		t.Errorf("got %v, want an error that suggests clients", err)
 	}
 }

@@ -35,7 +35,8 @@ type binder struct {
 	random []*value                 // distributions found in settings that take a single duration per run
 	drawn  map[*value]time.Duration // durations to substitute for those distributions; if nil, means are used
 
-	applications []*Application // see expandApplications
+	applications  []*Application // see expandApplications
+	statesLatency bool           // see loader.statesLatency
 }
 
 // shared holds what the binders of all strategies have in common.
@@ -425,16 +426,15 @@ func (b *binder) network(v *value, c *network.Config) {
 	b.table(v.filter(func(key string) bool { return key != "latency" }), c, "network")
 	b.failIf(v.has("zone_latency"), v.at("zone_latency"),
 		"cross-zone latency is set in both latency and zone_latency. Remove one of them")
-	var across zoneLatencies
+	across := zoneLatencies{Within: c.Latency}
 	b.table(latency, &across, "latency")
-	b.require(latency, "within", `"50us"`)
 	b.require(latency, "between", fmt.Sprintf(`"%dus"`, network.DefaultZoneLatency.Microseconds()))
 	c.Latency = across.Within
 	c.ZoneLatency = [][]sim.Distribution{{across.Within, across.Between}}
 }
 
 // expandZoneLatencies builds the zone-to-zone latency matrix, unless the scenario states it, once the number of zones
-// is known. A single network.latency is that within a zone: it is all that one client can measure.
+// is known. A single network.latency applies between zones too, unless it is only an estimate.
 func (b *binder) expandZoneLatencies(tree *value, s *Settings) {
 	within := s.Network.Latency
 	var between sim.Distribution
@@ -443,10 +443,12 @@ func (b *binder) expandZoneLatencies(tree *value, s *Settings) {
 		return
 	case len(stated) > 0:
 		between = stated[0][1]
-	case s.Cluster.Zones > 1:
-		between, s.AssumesZoneLatency = network.AssumeBetweenZones(within), true
-	default:
+	case s.Cluster.Zones <= 1:
 		return
+	case b.statesLatency:
+		between = within
+	default:
+		between, s.AssumesZoneLatency = network.AssumeBetweenZones(within), true
 	}
 	zones := max(1, s.Cluster.Zones)
 	s.Network.ZoneLatency = make([][]sim.Distribution, zones)

@@ -100,6 +100,8 @@ func (b *binder) checkAction(t *value, s *Settings, e *fault.Event) {
 		`this action cannot target a proxy. Use "crash-client", "partition" or "degrade-link"`)
 	b.failIf(slices.ContainsFunc(e.Nodes, isClient) && !e.Do.Has(fault.TargetsClients), do,
 		`this action cannot target a client. Use "crash-client", "partition" or "degrade-link"`)
+	b.failIf(e.Do == fault.DoCrashClient && nodes, t.at("node"),
+		`this action cannot target a node. Set node = "clients", "client 0" or "proxy 0"`)
 	b.failIf(clients && cuts && s.Proxy.Pods > 0, do,
 		`applications connect to the proxies, not to the nodes. Target a proxy instead, such as node = "proxy 0"`)
 	b.failIf(cuts && len(e.Others) > 0 && !nodes, do,
@@ -107,11 +109,11 @@ func (b *binder) checkAction(t *value, s *Settings, e *fault.Event) {
 	b.failIf(e.MovesSlots() && itself, do, "the source and target are the same node. Choose different nodes")
 }
 
-// checkNewAddresses rejects an event that gives a node a new address in a deployment for which that is not simulated.
+// checkNewAddresses rejects an event that takes away a node's address in a deployment for which that is not simulated.
 func (b *binder) checkNewAddresses(at *value, s *Settings, e *fault.Event) {
 	const remedy = `Set restart_address = "same", or disable event %s with at = "never"`
 	switch c := &s.Cluster; {
-	case c.RestartAddress != "new" || !e.Restarts():
+	case c.RestartAddress != "new" || !e.Do.Has(fault.Terminates):
 	case !c.HasSlots():
 		b.fail(at, "new addresses are not simulated for cluster.kind = %q. "+remedy, c.Kind, e.Name)
 	case !c.Gossip:

@@ -14,6 +14,13 @@ import (
 // merge returns base with the changes applied. Tables are merged key by key, and other
 // values are replaced. Neither argument is modified.
 func merge(base, changes *value) *value {
+	states := func(key string) bool { return changes.descend([]string{key}) != nil }
+	if base.path == "network.latency" && !isTable(base) && states("between") && !states("within") {
+		within, both := *base, newTable() // A single latency remains that within a zone.
+		within.path += ".within"
+		both.set("within", &within)
+		base = changes.with(both)
+	}
 	below, isTable := base.data.(*table)
 	above, patchIsTable := changes.data.(*table)
 	if !isTable || !patchIsTable {

@@ -452,6 +452,7 @@ func (l *loader) strategy(s Strategy, base, table, tree *value) Errors {
 	expanded := dropResets(own.expandApplications(tree))
 	tree = dropResets(tree)
 	l.scenario.trees[name] = expanded
+	own.statesLatency = l.statesLatency(name)
 	changes, replaced := appliedChanges(table, tree, ""), map[string]any{}
 	for _, old := range appliedChanges(base, base, "") {
 		if changes.Get(old.Path) != nil {
@@ -488,6 +489,7 @@ func (b *binder) settings(tree *value) Settings {
 		return s
 	}
 	b.expandZoneLatencies(tree, &s)
+	s.Proxy.UsesZoneLatency = s.Proxy.Pods > 0 && s.Cluster.Zones > 1 && !tree.has("proxy.latency")
 	s.Cluster.normalize()
 	if len(s.Client.Zones) == 0 && !b.hasErrors(tree.at("cluster.zones")) {
 		for zone := range s.Cluster.Zones {

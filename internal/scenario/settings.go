@@ -63,7 +63,7 @@ type Cluster struct {
 	Zones     int      `toml:"zones" range:"0 to 250" about:"number of availability zones that the machines are spread across; 0 means a single zone"`
 	Cores     int      `toml:"cores" takes:"hardware" range:"0 to 1024" also:"cpu, cpus" about:"cores per machine (per node unless machines is set), shared by main threads, I/O threads and fork children; 0 means no limit"`
 
-	RestartAddress string `toml:"restart_address" default:"same" choices:"same, new" also:"ip, pod_ip" about:"whether a node that restarts keeps its address, or returns with a new one as a Kubernetes pod does"`
+	RestartAddress string `toml:"restart_address" default:"same" choices:"same, new" also:"ip, pod_ip" about:"whether a node that stops keeps its address, or goes silent and returns with a new one as a Kubernetes pod does"`
 
 	ExtraData int64 `toml:"extra_data" takes:"environment" unit:"bytes" about:"data on all primaries together in addition to the workloads' keys; every slot holds an equal part, which is never evicted"`
 

@@ -17,10 +17,12 @@ type Config struct {
 	// A worker spends half of this CPU time receiving a request, and the other half
 	// handling a node's reply. The second half is charged once for each command sent.
 	CPUPerRequest sim.Distribution `toml:"cpu_per_request" default:"45us" range:"0s to 1h" about:"worker CPU time for a request that maps to a single command; can be a distribution"`
-	Latency       sim.Distribution `toml:"latency" default:"100us" range:"0s to 1h" about:"one-way latency between the applications and the pods; can be a distribution"`
+	Latency       sim.Distribution `toml:"latency" default:"100us" range:"0s to 1h" about:"one-way latency between the applications and the pods; can be a distribution; with zones, it defaults to their latencies"`
 	Assign        Assign           `toml:"assign" default:"even" choices:"even, uneven" about:"how connections are assigned to workers: round-robin (even) or at random (uneven)"`
 	Bandwidth     int64            `toml:"bandwidth" takes:"hardware" unit:"bytes/s" about:"bandwidth between each pod and the applications; 0 means no limit"`
 	client.Config
+
+	UsesZoneLatency bool // the network's latencies within and between zones replace Latency
 }
 
 // Assign selects how a pod distributes new connections among its workers.
@@ -42,9 +44,14 @@ func (c *Config) ClientConfig(apps *client.Config) client.Config {
 	cfg.Pipelined = true
 	cfg.Zones = nil
 	for process := range cfg.Processes {
-		cfg.Zones = append(cfg.Zones, apps.Zone(process/c.Workers*apps.SharedProcesses().Count/c.Pods))
+		cfg.Zones = append(cfg.Zones, c.zoneOf(process/c.Workers, apps))
 	}
 	return cfg
+}
+
+// zoneOf returns the availability zone of a pod.
+func (c *Config) zoneOf(pod int, apps *client.Config) int {
+	return apps.Zone(pod * apps.SharedProcesses().Count / c.Pods)
 }
 
 // appClientConfig adapts the applications' client configuration to a proxy. The

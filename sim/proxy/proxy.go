@@ -65,7 +65,7 @@ type conn struct {
 
 // New returns a Proxy that forwards requests through backend. It also creates the
 // applications' client from the apps configuration, and takes that client's
-// bandwidth limit from the links configuration.
+// bandwidth limit and the latencies of the zones from the links configuration.
 func New(sched *sim.Scheduler[wire.Message], c Config, apps client.Config, links network.Config, backend *client.Client,
 	copies CopyTracker, seed uint64, span clientstats.Span) *Proxy {
 
@@ -73,7 +73,11 @@ func New(sched *sim.Scheduler[wire.Message], c Config, apps client.Config, links
 		serviceTime: c.CPUPerRequest.Quantiles(), serviceDraws: sim.NewStream(seed, "proxy/time"),
 		workerDraws: sim.NewStream(seed, "proxy/worker")}
 	hop := network.Config{Latency: c.Latency, NodeBandwidth: c.Bandwidth, ClientBandwidth: links.ClientBandwidth}
+	if c.UsesZoneLatency {
+		hop.ZoneLatency = links.ZoneLatency
+	}
 	p.net = network.New(sched, hop, sim.NewStream(seed, "proxy/hop").At(0), c.Pods, apps.Processes)
+	p.placeHosts(&apps)
 	p.net.Clients.Maxclients = math.MaxInt32 // pods never refuse a connection
 	for i := range c.Pods {
 		p.pods = append(p.pods, newPod(p, i))
@@ -82,6 +86,18 @@ func New(sched *sim.Scheduler[wire.Message], c Config, apps client.Config, links
 	p.Applications = client.New(sched, p.net, appClientConfig(apps), client.Topology{Primaries: 1}, seed, nil)
 	p.Applications.SetBalancer(p)
 	return p
+}
+
+// placeHosts assigns the pods and the application processes to their zones.
+func (p *Proxy) placeHosts(apps *client.Config) {
+	pods, processes := make([]uint8, p.Pods), make([]uint8, apps.Processes)
+	for i := range pods {
+		pods[i] = uint8(p.zoneOf(i, apps))
+	}
+	for i := range processes {
+		processes[i] = uint8(apps.Zone(i))
+	}
+	p.net.Hosts.SetZones(pods, processes)
 }
 
 // AttachWorkloads prepares the pods for the workloads that have been added to Applications.
