@@ -55,9 +55,9 @@ func describeFault(s *result.Strategy, f *result.Fault, failed string) string {
 	}
 	switch f.RestartAddress {
 	case result.SameAddress:
-		clauses = append(clauses, "restarted nodes keep their addresses")
+		clauses = append(clauses, "stopped nodes keep their addresses")
 	case result.NewAddress:
-		clauses = append(clauses, "restarted nodes have new addresses")
+		clauses = append(clauses, "stopped nodes lose their addresses")
 	}
 	for i, clause := range clauses {
 		clauses[i] = sentence(clause)

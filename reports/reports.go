@@ -66,6 +66,8 @@ func modelOf(m *result.Model, primaries string) string {
 		if m.ZoneLatencyAssumed {
 			nodes += " (assumed)"
 		}
+	} else if m.ZoneLatencyAssumed {
+		nodes += fmt.Sprintf(" · added zones are %s apart (assumed)", text.Seconds(m.ZoneLatency/1e6))
 	}
 	msg := fmt.Sprintf("%s · %s · cost profile %s", m.Version, nodes, m.Costs)
 	if m.Calibration != "" {

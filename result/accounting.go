@@ -145,9 +145,10 @@ type Fault struct {
 	CPUAfter     float64 `json:"cpu_after,omitzero" seeds:"max"`
 	BusiestAfter string  `json:"busiest_after,omitempty" seeds:"some"`
 	// Unprotected is the number of primaries that had a replica before the fault and have no
-	// running replica at the end of the run.
-	Unprotected int `json:"unprotected_primaries,omitzero"`
-	// RestartAddress is the address with which the nodes of a Redis Cluster return. It is empty if none restarts.
+	// running replica that knows their address at the end of the run. With several seeds, it is from one that has any.
+	Unprotected int `json:"unprotected_primaries,omitzero" seeds:"some"`
+	// RestartAddress is the address with which the nodes of a Redis Cluster return. It is empty if none is
+	// killed or restarts.
 	RestartAddress RestartAddress `json:"restart_address,omitzero" seeds:"some"`
 }
 

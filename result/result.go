@@ -151,7 +151,7 @@ type Model struct {
 	Zones int `json:"zones,omitzero"`
 	// median one-way latency between the two zones that are farthest apart
 	ZoneLatency float64 `json:"zone_latency_us,omitzero"`
-	// the scenario does not state that latency
+	// the scenario does not state that latency; if Zones is 0, both fields describe a strategy that adds zones
 	ZoneLatencyAssumed bool `json:"zone_latency_assumed,omitzero"`
 	// base name of the file with the measured costs and variability; empty if they are assumed
 	Calibration string `json:"calibration,omitempty"`

@@ -198,11 +198,12 @@ func (r *Run) faultStory(nodes []result.Node) *result.Fault {
 	return f
 }
 
-// restartAddress returns the address with which nodes return, or "" if no node of a Redis Cluster restarts.
+// restartAddress returns the address with which nodes return, or "" if no node of a Redis Cluster is killed or
+// restarts. It matters even if a node never returns, because an address that is gone refuses no connections.
 func (r *Run) restartAddress() result.RestartAddress {
-	isRestart := func(e wire.Event) bool { return e.Kind == wire.EventRestart && e.B == 0 }
+	exits := func(e wire.Event) bool { return e.Kind == wire.EventKill || e.Kind == wire.EventRestart && e.B == 0 }
 	switch {
-	case r.cl.Shape.Distribution != slots.HashSlots || !slices.ContainsFunc(r.cl.Timeline.Events, isRestart):
+	case r.cl.Shape.Distribution != slots.HashSlots || !slices.ContainsFunc(r.cl.Timeline.Events, exits):
 		return ""
 	case r.cl.Config.NewAddresses:
 		return result.NewAddress
@@ -215,14 +216,14 @@ func (r *Run) bucketStart(at sim.Time) sim.Time { return at - at%sim.Time(r.cl.S
 func (r *Run) bucketEnd(at sim.Time) sim.Time { return r.bucketStart(at).Add(r.cl.Span.Bucket) }
 
 // unprotectedPrimaries returns the number of running primaries that own slots, have no running
-// replica, and belong to a shard that started out with one.
+// replica that knows their address, and belong to a shard that started out with one.
 func (r *Run) unprotectedPrimaries() (n int) {
 	replicated, protected := map[int]bool{}, map[slots.Owner]bool{}
 	for i, node := range r.cl.Nodes {
 		if shard, replica := r.cl.Shape.ShardOf(i); replica >= 0 {
 			replicated[shard] = true
 		}
-		if node.Awake() && role(r.cl, i) == "replica" {
+		if node.Awake() && role(r.cl, i) == "replica" && !node.DialsOldAddress() {
 			protected[node.PrimaryOf()] = true
 		}
 	}

@@ -2,6 +2,7 @@ package diagnosis
 
 import (
 	"hotslot/internal/metric"
+	"hotslot/internal/patch"
 	"hotslot/internal/rule"
 	"hotslot/internal/run/collect"
 	"hotslot/result"
@@ -21,13 +22,13 @@ var (
 		Doc: "clients keep connecting to the address that a node had before it stopped"}, detectOldAddress)
 
 	_ = define(outageRule(Rule{Name: rule.LostPeers, Title: "nodes that cannot find each other",
-		Explains:  []result.Rule{rule.OldAddress, rule.NoReplica, rule.NoQuorum},
+		Explains:  []result.Rule{rule.NoReplica, rule.NoQuorum},
 		Indicator: metric.OutageLongest,
 		Doc:       "nodes that restarted with new addresses dial each other's old ones"}, checker.LostPeers),
 		detectLostPeers)
 )
 
-const newAddressSetting = `a node that restarts gets a new address (cluster.restart_address is "new")`
+const newAddressSetting = `a node that stops loses its address (cluster.restart_address is "new")`
 
 func detectOldAddress(p *pass) {
 	use := p.cl.Caller.OldAddressUse()
@@ -59,15 +60,17 @@ func detectOldAddress(p *pass) {
 	if excess > maxErrorRate {
 		f.Severity, f.delay = result.Failing, float64((1-p.everyThread())*(1-fraction(unserved, span)))
 	}
-	c := p.cl.Caller.Config()
-	f.setting(c.RefreshInterval == 0, "client.refresh_interval",
-		"clients never reload the slot map periodically (client.refresh_interval)").
-		setting(c.RefreshInterval > 0, "client.refresh_interval",
-			"clients reload the slot map every %s (client.refresh_interval)", c.RefreshInterval).
-		setting(c.Pool.ConnectTimeout > 0, "client.pool.connect_timeout",
-			"each attempt to connect takes %s to fail (client.pool.connect_timeout)", c.Pool.ConnectTimeout).
-		setting(c.SeedNodes != client.SeedsByName && len(nodes) >= p.cl.Shape.Primaries, "client.seed_nodes",
-			"clients have no name with which to find the cluster again (client.seed_nodes)").
+	c, table := p.cl.Caller.Config(), patch.Path(either(p.cl.Proxy == nil, "client", "proxy"))
+	interval, timeout := table.Join("refresh_interval"), table.Join("pool.connect_timeout")
+	seeds := table.Join("seed_nodes")
+	needsSeeds := len(nodes) >= p.cl.Shape.Primaries || c.RefreshFrom == client.RefreshFromStartNodes
+	f.setting(c.RefreshInterval == 0, interval, "clients never reload the slot map periodically (%s)", interval).
+		setting(c.RefreshInterval > 0, interval,
+			"clients reload the slot map every %s (%s)", c.RefreshInterval, interval).
+		setting(c.Pool.ConnectTimeout > 0, timeout,
+			"each attempt to connect takes %s to fail (%s)", c.Pool.ConnectTimeout, timeout).
+		setting(c.SeedNodes != client.SeedsByName && needsSeeds, seeds,
+			"clients have no name with which to find the cluster again (%s)", seeds).
 		setting(true, "cluster.restart_address", newAddressSetting)
 }
 

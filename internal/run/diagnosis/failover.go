@@ -288,13 +288,19 @@ func (p *pass) outage(cause checker.Cause, traits fault.Traits) (outage, bool) {
 	slices.SortStableFunc(o.events, func(a, b int) int {
 		return int(p.cl.Timeline.StartTimes[a] - p.cl.Timeline.StartTimes[b])
 	})
-	for _, i := range o.events {
-		o.targets = union(o.targets, p.Targets(i))
+	return o.withEvents(o.events), o.any() || o.delay > 0
+}
+
+// withEvents returns o with the given scenario events and their targets.
+func (o outage) withEvents(events []int) outage {
+	o.events, o.targets = events, nil
+	for _, i := range events {
+		o.targets = union(o.targets, o.Targets(i))
 	}
 	if o.targets == nil {
 		o.targets = o.nodes
 	}
-	return o, o.any() || o.delay > 0
+	return o
 }
 
 // report adds a finding about the outage.
@@ -368,21 +374,47 @@ func (p *pass) isDown(r result.Ref) bool {
 	return r.Kind == result.NodeRef && r.ID < len(p.cl.Nodes) && !p.cl.Nodes[r.ID].Awake()
 }
 
-// followsHandovers reports whether the outage only delays operations, and every primary failed over before it stopped.
-// Unless clients read from replicas, only a stale slot map can then route them to a stopped node.
-func (o outage) followsHandovers() bool {
-	_, readFrom := o.findReadFrom(o.cl.Config.Workloads, client.ReadFrom.UsesReplicas)
-	stopsPrimary := slices.ContainsFunc(o.cl.Timeline.Events, func(e wire.Event) bool {
+// followsHandover reports whether scenario event i stopped only nodes that were not primaries at the time, including
+// one that had handed over. Unless clients read from replicas, only a stale slot map can route operations there.
+func (p *pass) followsHandover(i int) bool {
+	_, readFrom := p.findReadFrom(p.cl.Config.Workloads, client.ReadFrom.UsesReplicas)
+	handedOver := false
+	for _, e := range p.cl.Timeline.Events {
 		stops := e.Kind == wire.EventKill || e.Kind == wire.EventHostCrash || e.Kind == wire.EventPause
-		return stops && o.isPrimaryAt(int(e.Node), e.At)
-	})
-	return !o.any() && o.delay > 0 && o.promotions != nil && readFrom == "" && !stopsPrimary
+		if !stops || p.eventBehind(e) != i {
+			continue
+		}
+		if p.isPrimaryAt(int(e.Node), e.At) {
+			return false
+		}
+		handedOver = handedOver || slices.ContainsFunc(p.promotions, func(o promotion) bool {
+			return o.About == e.Node && o.At <= e.At && !o.wasDown
+		})
+	}
+	return handedOver && readFrom == ""
+}
+
+// eventBehind returns the scenario event that caused a node to stop, which is the latest to act on it, or -1.
+func (p *pass) eventBehind(stop wire.Event) int {
+	latest, times := -1, p.cl.Timeline.StartTimes
+	for i, at := range times {
+		e := &p.cl.Config.Events[i]
+		acts := at <= stop.At && e.Do.Has(fault.StopsNodes) && (e.For == 0 || stop.At <= p.endOf(i))
+		if acts && slices.Contains(p.cl.Timeline.Targets[i], int(stop.Node)) && (latest < 0 || at >= times[latest]) {
+			latest = i
+		}
+	}
+	return latest
 }
 
 func detectNodeDown(p *pass) {
 	o, ok := p.outage(checker.NodeDown, fault.StopsNodes)
-	if !ok || o.followsHandovers() {
+	events := slices.DeleteFunc(slices.Clone(o.events), p.followsHandover)
+	if !ok || len(events) == 0 && !o.any() {
 		return
+	}
+	if len(events) > 0 {
+		o = o.withEvents(events)
 	}
 	policy, readFrom := p.findReadFrom(p.cl.Config.Workloads, client.ReadFrom.UsesReplicas)
 	var failovers []float64 // for each, the microseconds for which the primary had been down
@@ -576,8 +608,11 @@ func detectPartition(p *pass) {
 
 func detectStaleSlotMap(p *pass) {
 	o, _ := p.outage(checker.StaleSlotMap, fault.CausesOutage)
-	if !o.any() && !o.followsHandovers() {
-		return
+	if !o.any() {
+		o = o.withEvents(slices.DeleteFunc(o.events, func(i int) bool { return !p.followsHandover(i) }))
+		if len(o.events) == 0 || o.delay == 0 {
+			return
+		}
 	}
 	// A client that looks for the new owner also tries nodes that have nothing to do with the change.
 	former := slices.DeleteFunc(slices.Clone(o.nodes), func(n result.Ref) bool {

@@ -221,21 +221,25 @@ func TestClientsWithNewAddresses(t *testing.T) {
 	}
 }
 
-// The leading cause and the stated assumption of a run in which nodes restart.
-func TestCausesOfRestarts(t *testing.T) {
-	const base = `duration = "40s"
-slo = ["recovery_time < 2s"]
+const restartBase = `slo = ["recovery_time < 2s"]
 cluster.replicas = 1
 cluster.node_timeout = "5s"
 node.appendonly = true
 client.processes = 1
 workload.w = { kind = "keys", keys = "k:%d", count = 300, rate = "50/s", mix.set = 1 }
 `
+
+// The leading cause and the stated assumption of a run in which nodes stop.
+func TestCausesOfRestarts(t *testing.T) {
+	const base = restartBase + "duration = \"40s\"\n"
 	const (
 		renews = "cluster.restart_address = \"new\"\n"
+		gone   = "event.e = { at = \"2s\", do = \"kill\", node = \"primary 0\" }\n"
 		one    = "event.e = { at = \"2s\", do = \"kill\", node = \"primary 0\", for = \"2s\" }\n"
 		all    = "event.e = { at = \"2s\", do = \"kill\", node = \"all\", for = \"2s\" }\n"
 		roll   = "event.e = { at = \"2s\", do = \"rolling-restart\", downtime = \"2s\", pause = \"2s\" }\n"
+		meet   = "event.m = { at = \"5s\", do = \"meet\", node = \"primary 0\" }\n"
+		blip   = "event.b = { at = \"38s\", do = \"freeze\", node = \"primary of key k:1\", for = \"1ms\" }\n"
 	)
 	for _, c := range []struct {
 		file    string
@@ -247,11 +251,72 @@ workload.w = { kind = "keys", keys = "k:%d", count = 300, rate = "50/s", mix.set
 		{renews + one + `client.library = "ioredis"`, rule.OldAddress, result.NewAddress}, // No operation fails.
 		{renews + all + `client.library = "go-redis"`, rule.LostPeers, result.NewAddress},
 		{roll + `client.library = "lettuce@6.8"`, rule.StaleSlotMap, result.SameAddress},
+		{roll + blip + `client.library = "lettuce@6.8"`, rule.StaleSlotMap, result.SameAddress},
+		{renews + all + meet + `client.library = "go-redis"`, rule.OldAddress, result.NewAddress},
+		{gone + `client.library = "lettuce@7.7"`, rule.NodeDown, result.SameAddress},
 	} {
 		s := runSeeds(t, base+c.file, 1)[0]
 		if s.Cause().Rule != c.cause || s.Accounting.Fault.RestartAddress != c.address {
 			t.Errorf("%s\ngot %s with address %q, want %s with %q", c.file, s.Cause().Rule,
 				s.Accounting.Fault.RestartAddress, c.cause, c.address)
 		}
+	}
+}
+
+// A slow rollout replaces every address. Then a primary restarts, or the application does.
+func TestSeedsAfterRollout(t *testing.T) {
+	const base = restartBase + `duration = "260s"
+cluster.restart_address = "new"
+event.e = { at = "5s", do = "rolling-restart", downtime = "2s", pause = "20s" }
+`
+	lastOutage := func(file string) result.Outage {
+		all := runSeeds(t, base+file, 1)[0].Accounting.Fault.Outages
+		if len(all) == 0 || all[len(all)-1].ToS < 220 {
+			return result.Outage{}
+		}
+		return all[len(all)-1]
+	}
+	const name = "\nclient.seed_nodes = \"name\""
+
+	// Jedis 8.0.0 takes 12.04 s to reload the slot map with six silent seeds, and 0.04 s with a live one.
+	const kill = `client.library = "jedis@8.0"
+event.f = { at = "220s", do = "kill", node = "primary of key k:1", for = "2s" }`
+	if o := lastOutage(kill); o.ToS-o.FromS < 12 || o.Ongoing {
+		t.Errorf("with addresses, the outage is %+v, want one that ends after at least 12 s", o)
+	}
+	if o := lastOutage(kill + name); o.ToS-o.FromS > 10 {
+		t.Errorf("with a name, the outage is %+v, want one under 10 s", o)
+	}
+
+	const deploy = `client.library = "ioredis@6.0"
+event.f = { at = "220s", do = "crash-client", node = "clients" }`
+	if o := lastOutage(deploy); !o.Ongoing {
+		t.Errorf("with addresses, a restarted process has the outage %+v, want one without end", o)
+	}
+	if o := lastOutage(deploy + name); o.ToS > 0 {
+		t.Errorf("with a name, a restarted process has the outage %+v, want none", o)
+	}
+}
+
+// A replica that dials an old address protects nothing, in whichever seed that happens.
+func TestUnlinkedReplicaIsNoProtection(t *testing.T) {
+	s := run(t, parse(t, restartBase+`duration = "40s"
+seeds = 4
+cluster.restart_address = "new"
+event.e = { at = "2s", do = "kill", node = "all", for = "2s" }
+event.m = { at = "5s", do = "meet", node = "primary 0" }`), Options{}).Strategies[0]
+	if s.Accounting.Fault.Unprotected == 0 {
+		t.Error("every primary counts as protected")
+	}
+}
+
+// Behind a proxy, it is the proxy that holds the slot map.
+func TestOldAddressNamesProxySettings(t *testing.T) {
+	s := runSeeds(t, restartBase+`duration = "30s"
+cluster.restart_address = "new"
+proxy.pods = 1
+event.e = { at = "2s", do = "kill", node = "primary 0", for = "2s" }`, 1)[0]
+	if c := s.Cause(); c.Rule != rule.OldAddress || c.Settings[0].Path != "proxy.refresh_interval" {
+		t.Errorf("got %s with %+v, want old-address with proxy.refresh_interval", c.Rule, c.Settings)
 	}
 }

@@ -307,6 +307,11 @@ func (e *experiment) result(partial bool) *result.Result {
 		Duration: settings.Duration.Seconds(), Warmup: settings.Warmup.Seconds(), Partial: partial,
 		SeedsRequested: s.Seeds, Auto: e.auto,
 		Baseline: s.Baseline(), Model: modelOf(s.Calibration, &s.Strategies[s.Baseline()].Settings)}
+	for i := range s.Strategies {
+		if other := &s.Strategies[i].Settings; r.Model.Zones == 0 && other.AssumesZoneLatency {
+			r.Model.ZoneLatency, r.Model.ZoneLatencyAssumed = modelOf(s.Calibration, other).ZoneLatency, true
+		}
+	}
 	if e.options.Playback != nil {
 		r.Scenario.Text = s.Text
 	}

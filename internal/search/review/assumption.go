@@ -291,6 +291,9 @@ func (in inputs) environment() []assumption {
 		all = append(all, in.guess("Resident memory beyond the data",
 			text.Bytes.Short(float64(excess))+" on every node, whatever its size and data"))
 	}
+	if in.Cluster.HasSlots() {
+		all = append(all, in.guess("Address of a node that stops", "the same afterward", "cluster.restart_address"))
+	}
 	var unlimited []string
 	if in.Node.Maxmemory == 0 && in.TotalMemory() == 0 {
 		unlimited = append(unlimited, "memory")
