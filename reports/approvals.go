@@ -13,7 +13,8 @@ import (
 // linesToCommit returns the approvals and the declarations that the later scenario lacks, ready to paste.
 // A warning gets its line only if warnings fail, or if the scenario has tried to accept it.
 func linesToCommit(c *result.Changes) (blocks []doc.Block) {
-	if c.FailuresSkipped { // A line would also accept what those tests have yet to show.
+	missesLimit := c.MissesLimit()
+	if c.FailuresSkipped && missesLimit { // A line would also accept what those tests have yet to show.
 		return []doc.Block{{Paragraph: doc.Line{Text: "A missed limit cannot be accepted. Meet it, or change it."}}}
 	}
 	var instructions []string
@@ -27,9 +28,11 @@ func linesToCommit(c *result.Changes) (blocks []doc.Block) {
 		}
 	}
 	todo, file := "add", c.After.File
-	missesLimit := c.MissesLimit()
+	isInconclusive := func(s result.StrategyChanges) bool { return len(s.MissesWith(result.StatusInconclusive)) > 0 }
 	if missesLimit {
 		todo = "meet or change the limit that is missed, and add"
+	} else if slices.ContainsFunc(c.Strategies, isInconclusive) {
+		todo = "resolve what is inconclusive, which no line can accept, and add"
 	}
 	const replace = " If the change is intended, replace the line with:"
 	failures, atStartup := 0, 0

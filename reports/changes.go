@@ -53,9 +53,12 @@ func changesSubtitle(c *result.Changes) string {
 	if c.Seeds > 1 {
 		parts = append(parts, text.Plural(c.Seeds, "seed"))
 	}
-	if c.FailuresSkipped {
+	switch {
+	case c.FailuresSkipped && c.MissesLimit():
 		parts = append(parts, "failover tests skipped, because a limit is missed")
-	} else if !slices.ContainsFunc(c.Strategies, func(s result.StrategyChanges) bool { return len(s.Recoveries) > 0 }) {
+	case c.FailuresSkipped:
+		parts = append(parts, "failover tests skipped until the traffic is fixed or accepted")
+	case !slices.ContainsFunc(c.Strategies, func(s result.StrategyChanges) bool { return len(s.Recoveries) > 0 }):
 		parts = append(parts, "no failover tests added")
 	}
 	return strings.Join(append(parts, text.Tolerance(c)), " · ")

@@ -1,6 +1,7 @@
 package reports
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -22,6 +23,8 @@ func firstAndCount(reasons []string) string {
 // describeThreshold gives the measured value of a threshold that did not pass.
 func describeThreshold(t result.Threshold) string {
 	switch {
+	case t.Verdict == result.Inconclusive && t.IsDefault:
+		return fmt.Sprintf("the default limit %s is undecided (simulated: %s)", t.Expr, formatValue(t))
 	case t.Verdict == result.Inconclusive:
 		return fmt.Sprintf("%s is undecided (simulated: %s)", t.Expr, formatValue(t))
 	case t.Caps(metric.Overloaded):
@@ -33,6 +36,9 @@ func describeThreshold(t result.Threshold) string {
 // explainMiss says why a strategy fails or is inconclusive.
 func explainMiss(m result.Miss) string {
 	switch {
+	case m.Threshold != nil && m.Verdict == result.Inconclusive && m.Threshold.AtLeast:
+		return describeThreshold(*m.Threshold) + ", because the run ends too early" +
+			cmp.Or(tryDuration(m), " (raise duration)")
 	case m.Threshold != nil:
 		return describeThreshold(*m.Threshold)
 	case m.Verdict == result.Fail:
@@ -46,10 +52,15 @@ func explainMiss(m result.Miss) string {
 	if parts == nil {
 		reason = `the run does not confirm the miss that expect = "miss" declares`
 	}
-	if m.NeededS > 0 {
-		reason += fmt.Sprintf(` (try duration = "%.0fs")`, m.NeededS)
+	return reason + tryDuration(m) + laterStarts(m.Unfinished)
+}
+
+// tryDuration suggests the duration that would decide m, after a space. It returns "" if that is unknown.
+func tryDuration(m result.Miss) string {
+	if m.NeededS == 0 {
+		return ""
 	}
-	return reason + laterStarts(m.Unfinished)
+	return fmt.Sprintf(` (try duration = "%.0fs")`, m.NeededS)
 }
 
 // misses returns a function that describes the misses of a strategy that have the given status and, if they are

@@ -98,6 +98,10 @@ func describeWarning(s *result.StrategyChanges, w result.ChangeWarning) string {
 		return "the strategy " + w.Subject + " is no longer tested"
 	case result.ConstantsChanged:
 		return "the change alters constants of the model, which the check cannot judge: " + w.Replacement
+	case result.SettingIgnored:
+		return w.Subject + " has changed, but has no effect " + w.Replacement
+	case result.RecoveryUnknown:
+		return "with the new traffic, the recovery from the loss of a primary cannot be compared"
 	case result.FewerSeeds:
 		return "the seeds drop " + fromTo + ", so a miss or a regression is more likely to go unnoticed"
 	case result.DurationChanged:

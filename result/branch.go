@@ -14,6 +14,7 @@ type Branch struct {
 	Base      string           `json:"base,omitempty"` // hash of the commit; empty if there is none
 	Scenarios []BranchScenario `json:"scenarios"`      // worst first, after [Branch.Sort]
 
+	BaseIsHead   bool `json:"base_is_head,omitzero"`  // so only uncommitted changes are compared
 	WarningsFail bool `json:"warnings_fail,omitzero"` // an obstacle that is only a warning counts as a failure
 }
 

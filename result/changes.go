@@ -23,7 +23,8 @@ type Changes struct {
 	Partial    bool              `json:"partial,omitzero"` // either result is from an interrupted run
 
 	Seeds int `json:"seeds"` // of the second version, including those that were added to rule out chance
-	// FailuresSkipped reports that the recovery from failures was not tested, because a limit is missed anyway.
+	// FailuresSkipped reports that the recovery from failures was not tested, because a limit is missed anyway or,
+	// if none is, because a harmful change in traffic is not accepted.
 	FailuresSkipped bool `json:"failures_skipped,omitzero"`
 
 	Warnings     []ChangeWarning `json:"warnings,omitempty"`     // those that do not belong to one strategy

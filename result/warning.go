@@ -108,6 +108,10 @@ const (
 	WarmupChanged     ChangeWarningKind = "warmup"    // seconds
 	// ConstantsChanged has no Subject. Its Replacement gives the new values of the model's constants.
 	ConstantsChanged ChangeWarningKind = "constants"
+	// SettingIgnored is about a changed setting that has no effect. Its Replacement says why, and what to write.
+	SettingIgnored ChangeWarningKind = "ignored"
+	// RecoveryUnknown is for accepted traffic that may be why the failover tests have no recovery to compare.
+	RecoveryUnknown ChangeWarningKind = "recovery"
 )
 
 // A Safeguard is a setting that protects against failures, so that a run without any does not show its worth.

@@ -221,6 +221,21 @@ func (s gitServer) otherCIVariables(t *testing.T, home string) []string {
 		"HOME="+home, "TMPDIR="+t.TempDir(), "HOTSLOT_URL="+s.cloneURL("acme/hotslot"))
 }
 
+// A commit that main already has would be its own base, so that a new miss would count as an old one.
+func TestOtherCISystemOnMain(t *testing.T) {
+	dir, step := t.TempDir(), recipes(t, "Other CI systems")[1]
+	const commit = "git -c user.name=t -c user.email=t@example.com commit -q --allow-empty -m test"
+	mustShell(t, dir, `mkdir -p .cache/hotslot-bin; ln -s "$(type -P echo)" .cache/hotslot-bin/simulate
+		git init -q -b main origin; cd origin; `+commit+`; git clone -q . ../clone; `+commit)
+	for _, want := range []string{"--base none ", "--base origin/main "} {
+		log := mustShell(t, filepath.Join(dir, "clone"), step, "HOME="+dir, "TMPDIR="+dir)
+		if !strings.Contains(log, want) {
+			t.Errorf("got %q, want %q", log, want)
+		}
+		mustShell(t, filepath.Join(dir, "clone"), commit+"-on-branch")
+	}
+}
+
 // TestOtherCISystem builds the committed source, and checks a shallow clone whose base needs credentials. The
 // workspace is reused, so its origin/main is old. The change has planted a link to a secret where reports might go.
 func TestOtherCISystem(t *testing.T) {

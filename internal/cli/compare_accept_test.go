@@ -355,3 +355,54 @@ func TestMissSkipsFailureTests(t *testing.T) {
 		t.Errorf("got %+v, want an accepted outage", r)
 	}
 }
+
+// Harmful traffic postpones the failover tests only until it is accepted.
+func TestAcceptedTrafficGetsFailureTests(t *testing.T) {
+	tier.Slow(t)
+	dir := t.TempDir()
+	base := edited(crashing, `"15s"`, `"1s"`, "event.crash", "#")
+	const scans = `workload.admin = { kind = "keys", keys = "k:%d", count = 1000, rate = "5/s", mix.scan = 1 }` + "\n"
+	before, changed := write(t, dir, "base.toml", base)+" ", edited(base, `"2s"`, `"15s"`)+scans
+	files := before + write(t, dir, "changed.toml", changed)
+	out := wantStatus(t, exitFailed, "compare "+files).out
+	contains(t, "the report", out, "failover tests skipped until the traffic is", `accept."scan-rate SCAN"`)
+
+	lines := acceptLines(wantChanges(t, result.StatusFailed, files))
+	c := wantChanges(t, result.StatusFailed, before+write(t, dir, "accepted.toml", lines+changed))
+	if r := recoveryFrom(t, c, result.PrimaryLoss); !r.Fails || c.FailuresSkipped {
+		t.Errorf("with the lines\n%sgot %+v, want a slower recovery", lines, r)
+	}
+
+	// Without replicas, there is no recovery to compare.
+	alone := edited(base, "replicas = 1", "replicas = 0")
+	accepted := `accept."scan-rate SCAN" = "5 calls per second"` + "\n" + alone + scans
+	out = call("compare", write(t, dir, "alone.toml", alone), write(t, dir, "scans.toml", accepted)).out
+	contains(t, "the report", out, "the loss of a primary cannot be compared")
+}
+
+// No line accepts a limit that is left undecided, so the report must say what else it takes.
+func TestUndecidedDefaultIsExplained(t *testing.T) {
+	tier.Slow(t)
+	dir := t.TempDir()
+	before := write(t, dir, "before.toml", edited(crashing, "errors.rate < 30%", "errors.rate < 90%"))
+	after := write(t, dir, "after.toml", edited(crashing, "errors.rate < 30%", "errors.rate < 90%", `"2s"`, `"20s"`))
+	out := strings.Join(strings.Fields(wantStatus(t, exitFailed, "compare --no-failures "+before+" "+after).out), " ")
+	contains(t, "the report", out, "the default limit recovery_time < 60s is undecided", "(try duration = ",
+		"resolve what is inconclusive")
+}
+
+func TestIgnoredSettingIsAWarning(t *testing.T) {
+	const base = `duration = "100ms"
+warmup = "0s"
+workload.w = { kind = "keys", keys = "k:%d", count = 100, rate = "1k/s", mix.evalsha = 1, script = ["incr"] }
+`
+	for path, value := range map[string]string{"node.costs.commands.eval": `"300us"`, "node.cpu_period": `"50ms"`} {
+		changed := base + path + " = " + value
+		w := warningsOf(compareTexts(t, result.StatusWarned, base, changed, ""))
+		if len(w) != 1 || w[0].Kind != result.SettingIgnored || w[0].Subject != path {
+			t.Errorf("%s: got the warnings %+v", path, w)
+		}
+		compareTexts(t, result.StatusPassed, changed, changed, "")
+		compareTexts(t, result.StatusPassed, changed, base, "")
+	}
+}

@@ -36,7 +36,6 @@ type branchCheck struct {
 	flags *compareFlags
 	test  []string // the command to record; nil for none
 
-	base   *checkout.Tree // nil if the scenarios are only run
 	found  result.Branch
 	status exitStatus
 }
@@ -145,9 +144,8 @@ func (c *branchCheck) run(ctx context.Context, head *checkout.Tree, patterns []s
 			change.Base = nil
 		}
 	}
-	c.base = change.Base
-	if c.base != nil {
-		c.found.Base = c.base.Commit
+	if change.Base != nil {
+		c.found.Base, c.found.BaseIsHead = change.Base.Commit, change.Base.IsHead
 	}
 	var deleted []string
 	pairs, err := await(ctx, 0, func() (pairs []checkout.Pair, err error) {
@@ -251,10 +249,10 @@ func (c *branchCheck) judge(ctx context.Context, p checkout.Pair, runs *batch, i
 	}
 	s.Result, s.Outcome = r, r.Outcome()
 	switch {
-	case c.base != nil && isUnchanged(p):
+	case c.found.Base != "" && isUnchanged(p):
 		s.Unchanged = true
 		return s, nil
-	case c.base == nil, p.After.Scenario.Basis.Invented() != nil:
+	case c.found.Base == "", p.After.Scenario.Basis.Invented() != nil:
 		return s, nil
 	case p.Before == nil:
 		s.Obstacle = result.ScenarioNew

@@ -396,6 +396,48 @@ func TestScenarioInSubmoduleIsAnError(t *testing.T) {
 	checkBranch(t, "sub/capacity/*.toml --base HEAD", 2, `^## Failed: .*in a submodule`)
 }
 
+func TestBaseFileInSubmoduleIsAnError(t *testing.T) {
+	for name, base := range map[string]files{
+		"link":        {"x/app.toml": "-> ../sub/app.toml"},
+		"calibration": {"x/app.toml": "calibration = 'sub/m.toml'\n" + healthy},
+		"unrelated":   {"x/app.toml": healthy},
+	} {
+		t.Run(name, func(t *testing.T) {
+			enterBranch(t, base)
+			for _, dir := range []string{"sub", "x/sub"} {
+				git(t, "update-index", "--add", "--cacheinfo", "160000,"+git(t, "rev-parse", "HEAD")+","+dir)
+			}
+			git(t, "commit", "--quiet", "--message", "submodule")
+			git(t, "branch", "--force", "main")
+			commit(t, files{"x/app.toml": healthy, "other": "text"})
+			if name == "unrelated" {
+				checkBranch(t, "*/app.toml **/app.toml", 0, `^## Passed: `)
+			} else {
+				checkBranch(t, "x/app.toml", 2, `^## Failed: .*in a submodule`)
+			}
+		})
+	}
+}
+
+func TestScenarioOutsideSparseCheckoutIsAnError(t *testing.T) {
+	enterBranch(t, files{"a/app.toml": healthy, "b/app.toml": healthy})
+	commit(t, files{"c/new.toml": healthy})
+	for _, dirs := range [][]string{{"a", "c"}, {"a", "b"}} {
+		git(t, append([]string{"sparse-checkout", "set"}, dirs...)...)
+		checkBranch(t, "*/*.toml", 2, `^## Failed: .*not in the working tree`)
+	}
+	checkBranch(t, "a/*.toml", 0, `^## Passed: `)
+}
+
+func TestReportSaysThatBaseIsHead(t *testing.T) {
+	enterBranch(t, files{"app.toml": healthy})
+	checkBranch(t, "app.toml", 0, `the base is HEAD itself`)
+	commit(t, files{"other": "text"})
+	if out := checkBranch(t, "app.toml", 0, `^## Passed: `).out; strings.Contains(out, "HEAD") {
+		t.Errorf("got\n%s", out)
+	}
+}
+
 func TestWarningsOfBranchCanBeAccepted(t *testing.T) {
 	tier.Slow(t)
 	const args = "*.toml --fail-on-warnings --no-failures"

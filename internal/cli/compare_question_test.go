@@ -256,3 +256,14 @@ func TestQuorumIsGivenAsItsValue(t *testing.T) {
 	got := call("run", "--details", write(t, t.TempDir(), "a.toml", two))
 	contains(t, "the report", strings.Join(strings.Fields(got.out), " "), "the quorum of 2")
 }
+
+// The application chooses the node that gets its command.
+func TestCommandOnAnotherNodeIsJudged(t *testing.T) {
+	const before = `duration = "1s"
+warmup = "0s"
+cluster = { primaries = 3, replicas = 1 }
+workload.app = { kind = "keys", keys = "k:%d", count = 1000, rate = "2k/s" }
+event.report = { do = "slow-command", node = "replica 0.0", at = "100ms", every = "200ms", block_time = "50ms" }
+`
+	compareTexts(t, result.StatusFailed, before, edited(before, "replica 0.0", "primary 0"), "")
+}

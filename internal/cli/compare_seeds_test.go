@@ -167,6 +167,7 @@ workload.w = { kind = "keys", keys = "k:%d", count = 1000, rate = "10k/s" }
 	const free, slowGet = "node.costs.connection = '0s'\n", "node.costs.commands.get = '5us'\n"
 	const script = "node.costs.commands.eval = '1us'\n"
 	scripts := edited(shards, "1000,", "1000, mix.eval = 1,") + script
+	busy := edited(shards, "node.costs.speed = 0.02", "", "= 6", "= 3", "10k/s", "60k/s")
 	cached := edited(shards, "1000,", "1000, cache = { entries = 9, cost = '1us' },")
 	for _, test := range []struct {
 		name, before, after string
@@ -179,6 +180,10 @@ workload.w = { kind = "keys", keys = "k:%d", count = 1000, rate = "10k/s" }
 		{"time of a command is removed", shards + free + slowGet, shards + free, result.StatusWarned, true},
 		{"constant of a workload", cached, edited(cached, "1us", "40us"), result.StatusWarned, true},
 		{"slower script", scripts, edited(scripts, "1us", "3us"), result.StatusFailed, false},
+		{"slower script in an empty table", edited(scripts, ".eval = '1us'", " = {}"), edited(scripts, "1us", "9us"),
+			result.StatusFailed, false},
+		{"slower CPU in an empty table", busy + "[node.costs]\nspeed = 8",
+			busy + "[node.costs]", result.StatusFailed, false},
 		{"slower CPU", shards, edited(shards, "0.02", "0.016"), result.StatusFailed, false},
 	} {
 		t.Run(test.name, func(t *testing.T) {

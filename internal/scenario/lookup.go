@@ -8,6 +8,7 @@ import (
 
 	"hotslot/internal/patch"
 	"hotslot/internal/scenario/schema"
+	"hotslot/sim"
 )
 
 // Lookup returns the documentation of the setting at path or, for an entry such as "client.refresh_on.MOVED", of the
@@ -68,17 +69,21 @@ func (s *Settings) Decoded(path string) any {
 		}
 		v, keys = reflect.ValueOf(all[i]), keys[2:]
 	}
+	table := v
 	for _, key := range keys {
 		inner := reflect.Indirect(v)
 		if inner.Kind() != reflect.Struct {
 			break
+		}
+		if inner.Type() == reflect.TypeFor[sim.Distribution]() { // A table in its place sets other fields too.
+			return table.Interface()
 		}
 		settings := schema.Settings(inner.Type(), "")
 		i := slices.IndexFunc(settings, func(s schema.Setting) bool { return s.Key == key })
 		if i < 0 {
 			break
 		}
-		v = inner.FieldByIndex(settings[i].Field.Index)
+		table, v = v, inner.FieldByIndex(settings[i].Field.Index)
 	}
 	return v.Interface()
 }

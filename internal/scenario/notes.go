@@ -188,20 +188,27 @@ func (s *Settings) coldStartNotes() (notes []string) {
 	return notes
 }
 
+// isTimedScript reports whether c runs a script whose time is in node.costs.commands.
+func (s *Settings) isTimedScript(c wire.Command) bool {
+	_, ok := s.Node.Costs.TimeOf(c)
+	return ok && c.IsLua()
+}
+
+// ignoresScriptCost reports whether w describes its scripts itself, although node.costs.commands has a time for them.
+func (s *Settings) ignoresScriptCost(w *Workload) bool {
+	return w.HasScript() && slices.ContainsFunc(w.Sent(), s.isTimedScript)
+}
+
 // scriptTimeNotes returns a note if node.costs.commands has a time for the scripts of w
 // that is not the time that they take.
 func (s *Settings) scriptTimeNotes(w *Workload) []string {
-	timed := func(c wire.Command) bool {
-		_, ok := s.Node.Costs.TimeOf(c)
-		return ok && c.IsLua()
-	}
-	if p := w.ConsumerProtocol(); p != nil && p.Has(queue.Claim) && timed(p.Command(queue.Claim)) {
+	if p := w.ConsumerProtocol(); p != nil && p.Has(queue.Claim) && s.isTimedScript(p.Command(queue.Claim)) {
 		return []string{
 			fmt.Sprintf("workload.%s: the script time in node.costs.commands is added to every script of this "+
 				"queue. To slow down only another workload, set script_time there instead", w.Name),
 		}
 	}
-	if w.HasScript() && slices.ContainsFunc(w.Sent(), timed) {
+	if s.ignoresScriptCost(w) {
 		return []string{
 			fmt.Sprintf("workload.%s: the script time in node.costs.commands does not apply to a workload with "+
 				"script or script_time, except that a distribution still adds its variation. "+

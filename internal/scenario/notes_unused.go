@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"hotslot/internal/patch"
 	"hotslot/internal/scenario/schema"
 	"hotslot/sim/fault"
 )
@@ -23,10 +24,35 @@ type usage struct {
 	event    *fault.Event // nil unless it is an event setting
 }
 
-// unusedSettingNotes returns notes about the values that the scenario sets but that have
-// no effect in any strategy that uses them. Settings with the same unmet requirement share
-// a note.
-func (s *Scenario) unusedSettingNotes() (notes []string) {
+// An IgnoredSetting is a value that a scenario sets in vain.
+type IgnoredSetting struct {
+	Path   patch.Path
+	Reason string // completes "has no effect", and says what to write
+}
+
+// IgnoredSettings returns the settings of which [Scenario.Notes] says that they have no effect, or that they do not
+// apply to the scripts of a workload.
+func (s *Scenario) IgnoredSettings() []IgnoredSetting {
+	all := s.unusedSettings()
+	for i := range s.Strategies {
+		st := &s.Strategies[i].Settings
+		j := slices.IndexFunc(st.Workloads, func(w Workload) bool { return st.ignoresScriptCost(&w) })
+		costs := s.trees[s.Strategies[i].Name].find("node.costs.commands")
+		if j < 0 || costs == nil {
+			continue
+		}
+		reason := "on the workload " + st.Workloads[j].Name + ", which has script or script_time. Use script_time"
+		for _, command := range costs.table().keys {
+			if ClassOf(patch.Key("node", "costs", "commands", command)) == ClassSystem {
+				all = append(all, IgnoredSetting{patch.Path(costs.get(command).path), reason})
+			}
+		}
+	}
+	return all
+}
+
+// unusedSettings returns the values that the scenario sets but that have no effect in any strategy that uses them.
+func (s *Scenario) unusedSettings() (all []IgnoredSetting) {
 	type unused struct{ source, path, reason string }
 	var candidates []unused
 	effective := map[string]bool{} // by the path at which the value was written
@@ -43,16 +69,24 @@ func (s *Scenario) unusedSettingNotes() (notes []string) {
 			candidates = append(candidates, c)
 		}
 	}
+	for _, c := range candidates {
+		ignored := IgnoredSetting{patch.Path(c.path), c.reason}
+		if !effective[c.source] && !slices.Contains(all, ignored) {
+			all = append(all, ignored)
+		}
+	}
+	return all
+}
+
+// unusedSettingNotes returns notes about the unused settings. Those with the same unmet requirement share a note.
+func (s *Scenario) unusedSettingNotes() (notes []string) {
 	var reasons []string
 	paths := map[string][]string{} // by reason
-	for _, c := range candidates {
-		if effective[c.source] || slices.Contains(paths[c.reason], c.path) {
-			continue
+	for _, u := range s.unusedSettings() {
+		if paths[u.Reason] == nil {
+			reasons = append(reasons, u.Reason)
 		}
-		if paths[c.reason] == nil {
-			reasons = append(reasons, c.reason)
-		}
-		paths[c.reason] = append(paths[c.reason], c.path)
+		paths[u.Reason] = append(paths[u.Reason], string(u.Path))
 	}
 	for _, reason := range reasons {
 		verb := "has"

@@ -20,6 +20,7 @@ var (
 	runKeys      = scenario.RunKeys(scenario.ClassRate, scenario.ClassSchedule, scenario.ClassPeriod)
 	scheduleKeys = scenario.WorkloadKeys(scenario.ClassRate, scenario.ClassSchedule)
 	occasionKeys = scenario.EventKeys(scenario.ClassOccasion) // of a planned event
+	timeKeys     = slices.DeleteFunc(slices.Clone(occasionKeys), func(key patch.Path) bool { return key == "node" })
 )
 
 // A Question is what one version needs in order to face the question of another.
@@ -29,7 +30,8 @@ type Question struct {
 	// rate, a duration or a first event, these can ask more or less, and only a run shows which.
 	IsReshaped bool
 
-	paths []patch.Path // the settings and tables that Variant replaces
+	paths     []patch.Path // the settings and tables that Variant replaces
+	constants []patch.Path // those of paths that are replaced as constants of the model
 }
 
 // IsChanged reports whether the versions ask different questions.
@@ -38,6 +40,11 @@ func (q Question) IsChanged() bool { return q.paths != nil }
 // Covers reports whether the setting at path belongs to a part of the question that has changed.
 func (q Question) Covers(path patch.Path) bool {
 	return slices.ContainsFunc(q.paths, func(p patch.Path) bool { return p.Contains(path) })
+}
+
+// CoversConstant reports whether the setting at path is replaced as a constant of the model.
+func (q Question) CoversConstant(path patch.Path) bool {
+	return Question{paths: q.constants}.Covers(path)
 }
 
 // Ask returns the question of after, with its constants of the model, for the system of before. Both must use the same
@@ -130,8 +137,8 @@ func (c *copier) copyApplications(v sides) {
 	}
 }
 
-// copyEvents takes the faults, and the time and place of planned operations. Whether the application sends a command
-// is part of the system, and so is scaling out with the load.
+// copyEvents takes the faults, and the time and place of planned operations. Whether the application sends a command,
+// and to which node, is part of the system, and so is scaling out with the load.
 func (c *copier) copyEvents(v sides) {
 	isChosen := func(e *fault.Event) bool { return isCommand(e) || v.followsLoad(e) }
 	earlierPaths := len(c.paths)
@@ -147,6 +154,8 @@ func (c *copier) copyEvents(v sides) {
 		switch was := event(v.before, is.Name); {
 		case is.When.Never(), isChosen(&is) && (was == nil || !isChosen(was)):
 		case was != nil && (v.followsLoad(was) || reflect.DeepEqual(*was, is)):
+		case was != nil && isCommand(was) && isPlanned(&is):
+			c.copy(table, timeKeys...)
 		case was != nil && isPlanned(was) && isPlanned(&is):
 			c.copy(table, occasionKeys...)
 		default:
@@ -166,13 +175,16 @@ func (c *copier) copyAssumptions() {
 		// A workload may have no counterpart, or that may lack the part that the constant describes.
 		table := change.Path.Table()
 		isShared := !patch.Path("workload").Contains(table) || c.was.Touches(table) && c.is.Touches(table)
-		if isShared && scenario.ClassOf(change.Path) == scenario.ClassAssumption {
+		_, isEmptyTable := change.Value.(patch.Patch) // The other version may have settings of the system in it.
+		if isShared && !isEmptyTable && scenario.ClassOf(change.Path) == scenario.ClassAssumption {
 			paths = append(paths, change.Path)
 		}
 	}
+	earlierPaths := len(c.paths)
 	for _, path := range slices.Compact(slices.Sorted(slices.Values(paths))) {
 		c.copy("", path)
 	}
+	c.constants = c.paths[earlierPaths:]
 }
 
 // keysOf returns the keys that either version states in a table.

@@ -45,12 +45,15 @@ func (v *Version) Approvals() scenario.Approvals {
 type Pair struct{ Before, After *Version }
 
 // Find returns the change to the files that match the patterns. It returns an error if a pattern matches nothing in
-// the working tree, or leads out of it. The base may be nil.
+// the working tree, leads out of it, or matches a file that a sparse checkout omits. The base may be nil.
 func Find(head, base *Tree, patterns []string) (*Change, error) {
 	c := &Change{Head: head, Base: base}
 	patterns = slices.Clone(patterns)
 	for i, pattern := range patterns {
 		patterns[i], _ = head.work.locate(pattern)
+		if err := head.checkPresent(patterns[i]); err != nil {
+			return nil, err
+		}
 		names, err := head.glob(patterns[i])
 		if err != nil {
 			return nil, err
@@ -134,8 +137,6 @@ func (c *Change) Load(opts scenario.Options) (pairs []Pair, deleted []string, er
 		switch {
 		case !errors.Is(c.Base.stat(name), fs.ErrNotExist):
 			pairs[i].Before = c.Base.read(name, opts)
-		case c.Base.isInSubmodule(name):
-			return nil, nil, fmt.Errorf("the base has %s in a submodule. Run the check there", name)
 		case pairs[i].After.Err == nil:
 			if j := slices.IndexFunc(c.all, c.Head.isSameFileAs(name)); j >= 0 {
 				pairs[i].Before = c.Base.read(c.all[j], opts)

@@ -82,6 +82,9 @@ func (t *Tree) lstat(name string) (fs.FileInfo, error) {
 	if e := t.tracked[name]; e != nil {
 		return e, nil
 	}
+	if dir := path.Dir(name); t.tracked[dir].isSubmodule() { // The commit does not show whether the file exists.
+		return nil, t.fail(fmt.Errorf("%s is in a submodule. Run the check there, or copy the file", name))
+	}
 	return nil, &fs.PathError{Op: "lstat", Path: name, Err: fs.ErrNotExist}
 }
 
@@ -163,7 +166,10 @@ func (l listing) ReadDir(name string) ([]fs.DirEntry, error) {
 	if l.tree.Commit == "" {
 		return os.ReadDir(l.tree.diskPath(found.name))
 	}
-	return l.tree.tracked[found.name].children, nil
+	// A wildcard must not lead into a submodule, which may have nothing to do with scenarios.
+	return slices.DeleteFunc(slices.Clone(l.tree.tracked[found.name].children), func(e fs.DirEntry) bool {
+		return l.tree.tracked[path.Join(found.name, e.Name())].isSubmodule()
+	}), nil
 }
 
 // read loads a scenario, whose name is relative to t.Dir.

@@ -13,7 +13,7 @@ type index map[string]*entry
 
 // readIndex returns the contents of Git's index.
 func readIndex(git git) (index, error) {
-	lines, err := git("ls-files", "-z", "--stage", "--full-name", "--", ":/")
+	lines, err := git("ls-files", "-z", "-t", "--stage", "--full-name", "--", ":/")
 	if err != nil {
 		return nil, err
 	}
@@ -21,8 +21,10 @@ func readIndex(git git) (index, error) {
 	x := index{".": {name: ".", mode: fs.ModeDir}}
 	for line := range strings.SplitSeq(lines, "\x00") {
 		if details, name, ok := strings.Cut(line, "\t"); ok {
+			status, details, _ := strings.Cut(details, " ")
 			mode, _, _ := strings.Cut(details, " ")
 			x.add(name, types[mode])
+			x[name].isSkipped = status == "S"
 		}
 	}
 	return x, nil
@@ -41,9 +43,10 @@ func (x index) add(name string, mode fs.FileMode) {
 
 // An entry implements [fs.FileInfo] for a file in Git's index. It reports only the file's name and type.
 type entry struct {
-	name     string
-	mode     fs.FileMode
-	children []fs.DirEntry
+	name      string
+	mode      fs.FileMode
+	children  []fs.DirEntry
+	isSkipped bool // Git leaves it out of the working tree, as in a sparse checkout
 }
 
 func (e *entry) Name() string       { return e.name }

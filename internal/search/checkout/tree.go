@@ -10,6 +10,7 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
+	"maps"
 	"os"
 	"path"
 	"path/filepath"
@@ -26,6 +27,7 @@ import (
 type Tree struct {
 	Dir    string // the working directory, or its counterpart in the directory that a commit is checked out to
 	Commit string // hash of that commit; empty for the working tree
+	IsHead bool   // that commit is HEAD
 
 	top       string // the repository's top-level directory, relative to Dir
 	prefix    string // Dir, relative to the top-level directory
@@ -87,6 +89,10 @@ func (t *Tree) Base(ctx context.Context, revision, scratch string) (*Tree, error
 	if err != nil {
 		return nil, err
 	}
+	head, err := t.git("rev-parse", "--verify", "HEAD")
+	if err != nil {
+		return nil, err
+	}
 	scratch, err = filepath.Abs(scratch)
 	if err != nil {
 		return nil, err
@@ -104,7 +110,7 @@ func (t *Tree) Base(ctx context.Context, revision, scratch string) (*Tree, error
 	if _, err := git("read-tree", "--no-sparse-checkout", commit); err != nil {
 		return nil, err
 	}
-	base := &Tree{Dir: filepath.Join(files, t.prefix), Commit: commit,
+	base := &Tree{Dir: filepath.Join(files, t.prefix), Commit: commit, IsHead: commit == head,
 		top: t.top, prefix: t.prefix, work: t.work, git: git}
 	if base.tracked, err = readIndex(git); err != nil {
 		return nil, err
@@ -201,14 +207,22 @@ func (t *Tree) glob(pattern string) (names []string, err error) {
 	return slices.Compact(names), nil
 }
 
-// isInSubmodule reports whether a file would be in one of the tree's submodules.
-func (t *Tree) isInSubmodule(name string) bool {
-	for dir := path.Dir(t.fromTop(name)); t.contains(name) && dir != "."; dir = path.Dir(dir) {
-		if t.tracked[dir].isSubmodule() {
-			return true
+// checkPresent returns an error if Git has left a file that matches a pattern out of the working tree.
+func (t *Tree) checkPresent(pattern string) error {
+	dir, rest := doublestar.SplitPattern(pattern)
+	for _, name := range slices.Sorted(maps.Keys(t.tracked)) {
+		below, err := filepath.Rel(t.fromTop(dir), name)
+		if err != nil || !filepath.IsLocal(below) || !t.tracked[name].isSkipped {
+			continue
+		}
+		if !doublestar.MatchUnvalidated(rest, filepath.ToSlash(below)) && name != t.fromTop(pattern) {
+			continue
+		}
+		if _, err := t.lstat(name); errors.Is(err, fs.ErrNotExist) {
+			return fmt.Errorf("%s is not in the working tree. Add it with git sparse-checkout add", name)
 		}
 	}
-	return false
+	return nil
 }
 
 // firstLink returns the name from the top-level directory of a symbolic link in a path, or "" if the part of the

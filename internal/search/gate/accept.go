@@ -41,9 +41,12 @@ func decide(c *result.Changes) {
 	mayHaveMore := slices.ContainsFunc(open, isSuspected)
 	var effects, causes []change // changes without a line, and those whose lines could accept them
 	for _, group := range byName(slices.DeleteFunc(open, isSuspected)) {
-		a := approval(c, group[0])
+		a := linesOf(c).approval(group[0])
 		a.IsWarning = !slices.ContainsFunc(group, func(ch change) bool { return !ch.isWarning })
-		isExplained := !slices.ContainsFunc(group, func(ch change) bool { return ch.causes == nil })
+		isExplained := !slices.ContainsFunc(group, func(ch change) bool {
+			// Besides harmful traffic, another cause may have effects that the skipped tests have yet to show.
+			return ch.causes == nil || c.FailuresSkipped && len(ch.causes) > 1
+		})
 		if a.State == result.ApprovalMissing && isExplained && (!a.IsWarning || c.WarningsFail) {
 			effects = append(effects, group[0])
 			for _, ch := range group {
@@ -65,7 +68,7 @@ func decide(c *result.Changes) {
 	for _, name := range slices.Sorted(maps.Keys(c.After.Accept)) {
 		switch {
 		case slices.ContainsFunc(c.Approvals, func(a result.Approval) bool { return a.Name == name }):
-		case isStale(c, name):
+		case linesOf(c).isStale(name):
 			c.OldApprovals = append(c.OldApprovals, name)
 		default:
 			c.UnusedApprovals = append(c.UnusedApprovals, name)
@@ -86,7 +89,7 @@ func acceptByCauses(c *result.Changes, changes []change) (open []change) {
 	for _, ch := range changes {
 		var given []result.Approval
 		for _, cause := range ch.causes {
-			if a := approval(c, cause); a.State == result.ApprovalGiven {
+			if a := linesOf(c).approval(cause); a.State == result.ApprovalGiven {
 				given = append(given, a)
 			}
 		}
@@ -120,7 +123,7 @@ func offerCauses(c *result.Changes, effects, causes []change) (offers []result.A
 	}
 	for _, cause := range causes {
 		cause.remark = summary
-		a := approval(c, cause)
+		a := linesOf(c).approval(cause)
 		i := slices.IndexFunc(offers, func(other result.Approval) bool { return other.Name == a.Name })
 		if i < 0 {
 			offers = append(offers, a)
@@ -131,28 +134,33 @@ func offerCauses(c *result.Changes, effects, causes []change) (offers []result.A
 	return offers
 }
 
+// acceptLines holds the values of the accept lines of both versions, by name.
+type acceptLines struct{ before, after map[string]string }
+
+func linesOf(c *result.Changes) acceptLines { return acceptLines{c.Before.Accept, c.After.Accept} }
+
 // isStale reports whether both scenarios have the same line, so that it is not in the diff that a reviewer reads.
-func isStale(c *result.Changes, name string) bool {
-	earlier, ok := c.Before.Accept[name]
-	return ok && earlier == c.After.Accept[name]
+func (l acceptLines) isStale(name string) bool {
+	earlier, ok := l.before[name]
+	return ok && earlier == l.after[name]
 }
 
 // approval returns the line that accepts ch, and says whether the later scenario has one that does.
-func approval(c *result.Changes, ch change) result.Approval {
+func (l acceptLines) approval(ch change) result.Approval {
 	a := result.Approval{Name: ch.name, Size: ch.size.String(), IsListed: ch.isListed}
 	value := a.Size
 	if ch.remark != "" {
 		value += remark + ch.remark
 	}
-	if c.Before.Accept[ch.name] == value {
+	if l.before[ch.name] == value {
 		// A line that the earlier scenario already has would be stale, so offer one that differs from it.
 		value += remark + "again"
 	}
 	a.Line = patch.Change{Path: patch.Key("accept", ch.name), Value: value}.Line()
-	switch written, isListed := c.After.Accept[ch.name]; {
+	switch written, isListed := l.after[ch.name]; {
 	case !isListed:
 		a.State = result.ApprovalMissing
-	case isStale(c, ch.name):
+	case l.isStale(ch.name):
 		a.State = result.ApprovalStale
 	default:
 		a.State = ch.size.judge(written)
@@ -369,7 +377,7 @@ func warningChanges(s *result.StrategyChanges, causes []change) (all []change) {
 		switch w.Kind {
 		case result.ZonesDropped, result.MachinesShared, result.FewerAcks, result.GossipOff, result.FailoverOff:
 			ch.name, ch.causes = w.Subject, causes
-		case result.ReplicasDropped, result.QuorumLost:
+		case result.ReplicasDropped, result.QuorumLost, result.RecoveryUnknown:
 			ch.causes = causes
 		case result.PersistenceWeaker:
 			ch.causes = causes

@@ -18,16 +18,14 @@ var obstacleSizes = map[result.Obstacle]size{
 // ApproveObstacles gives an approval to each scenario in b whose obstacle is a warning. The maps hold the accept lines
 // of all scenarios together, because a deleted scenario has no file of its own to put one in.
 func ApproveObstacles(b *result.Branch, before, after map[string]string) {
-	lines := &result.Changes{Before: result.Scenario{Accept: before}, After: result.Scenario{Accept: after}}
+	lines := acceptLines{before, after}
 	for i := range b.Scenarios {
 		s := &b.Scenarios[i]
 		if !s.Obstacle.Warns() {
 			continue
 		}
-		a := approval(
-			lines,
-			change{name: text.Clean(string(s.Obstacle) + " " + s.File), size: obstacleSizes[s.Obstacle]},
-		)
+		name := text.Clean(string(s.Obstacle) + " " + s.File)
+		a := lines.approval(change{name: name, size: obstacleSizes[s.Obstacle]})
 		a.IsWarning = true
 		s.Approval = &a
 		for _, other := range b.Scenarios {

@@ -16,8 +16,9 @@ import (
 // A comparer holds what applies to every metric of two results.
 type comparer struct {
 	compare.Method
-	currencies   [2]string // before and after
-	areScenarios bool      // the versions are files, so a miss with the later seeds is what every run will show
+	currencies    [2]string // before and after
+	areScenarios  bool      // the versions are files, so a miss with the later seeds is what every run will show
+	isProvisional bool      // more seeds can be added
 }
 
 // Options configure a comparison.
@@ -25,17 +26,6 @@ type Options struct {
 	Tolerance    float64 // the allowed regression, such as 0.05 for 5%
 	WarningsFail bool
 	NoFailures   bool // do not test how the versions recover from failures
-}
-
-// Compare returns the changes between two results, each on its own question. See [Judge] for scenarios.
-//
-// If both results have the same seeds, runs are compared in pairs, so that a few seeds are enough to show a
-// difference. If either chose its number of seeds automatically, the intervals account for that.
-func Compare(before, after *result.Result, o Options) *result.Changes {
-	both := [2]*result.Result{before, after}
-	c := (&runs{own: both, results: both}).compare(o, false)
-	decide(c)
-	return c
 }
 
 // A match holds both versions of a strategy. The earlier one is nil if the strategy is new.
@@ -67,8 +57,15 @@ func matchStrategies(before, after *result.Result) (all []match) {
 	return all
 }
 
-// compare is like [Compare], but applies no approvals. If isProvisional is set, a difference counts only if more seeds
-// are unlikely to overturn it.
+// decide is like compare, but also applies the approvals and sets the verdict.
+func (r *runs) decide(o Options, isProvisional bool) *result.Changes {
+	c := r.compare(o, isProvisional)
+	decide(c)
+	return c
+}
+
+// compare returns the changes between the runs. If isProvisional is set, a difference counts only if more seeds are
+// unlikely to overturn it.
 func (r *runs) compare(o Options, isProvisional bool) *result.Changes {
 	before, after := r.results[0], r.results[1]
 	earlier, later := before.Scenario.Settings, after.Scenario.Settings
@@ -89,13 +86,14 @@ func (r *runs) compare(o Options, isProvisional bool) *result.Changes {
 	// Two saved results cannot be aligned, and other names draw other random numbers from the same seeds.
 	paired := slices.Equal(before.Seeds, after.Seeds) && !onlyNamesDiffer(earlier, later)
 	k := comparer{
-		Method:       compare.Method{Mean: compare.StudentMean, Tolerance: o.Tolerance, Paired: paired},
-		currencies:   [2]string{before.Currency, after.Currency},
-		areScenarios: r.retests != nil,
+		Method:        compare.Method{Mean: compare.StudentMean, Tolerance: o.Tolerance, Paired: paired},
+		currencies:    [2]string{before.Currency, after.Currency},
+		areScenarios:  r.areScenarios,
+		isProvisional: isProvisional,
 	}
 	if isProvisional {
 		k.Method = k.Provisional(c.Seeds)
-	} else if before.Auto != nil || after.Auto != nil || r.results != r.own {
+	} else if before.Auto != nil || after.Auto != nil || r.hasAddedSeeds {
 		k.Mean = compare.AnytimeMean
 	}
 	matches := matchStrategies(before, after)
@@ -105,8 +103,9 @@ func (r *runs) compare(o Options, isProvisional bool) *result.Changes {
 		if m.isCompared {
 			settings := changedSettings(settingsOf(before, m.was), settingsOf(after, m.is))
 			k.compareSystems(&s, m.was, settings, r.retests)
-			s.Warnings = slices.Concat(lostSafeguards(&s, after.Model), changedConstants(settings),
-				incomparableMetrics(s.Metrics), questionWarnings(&s, m.was, r.retests[s.Name].question),
+			question := r.retests[s.Name].question
+			s.Warnings = slices.Concat(lostSafeguards(&s, after.Model), changedConstants(settings, question),
+				incomparableMetrics(s.Metrics), questionWarnings(&s, m.was, question),
 				k.worseAllowedMiss(m, s.Question))
 		}
 		s.Warnings = append(loosened(was, is), s.Warnings...)
@@ -119,6 +118,7 @@ func (r *runs) compare(o Options, isProvisional bool) *result.Changes {
 		c.Warnings = append(c.Warnings, result.ChangeWarning{Kind: result.FewerSeeds,
 			Before: float64(hadSeeds), After: float64(hasSeeds)})
 	}
+	c.Warnings = append(c.Warnings, ignoredChanges(c.Settings, r.ignored)...)
 	for _, s := range before.Strategies {
 		isKept := func(m match) bool { return m.is.Name == s.Name || m.was != nil && m.was.Name == s.Name }
 		if !slices.ContainsFunc(matches, isKept) {
@@ -161,7 +161,7 @@ func (k *comparer) compareSystems(s *result.StrategyChanges, own *result.Strateg
 // metrics compares the metrics that either outcome has.
 func (k *comparer) metrics(old, cur *result.Strategy) (all []result.MetricChange) {
 	for _, q := range result.ComparedQuantities(cur.Workloads) {
-		m := k.metric(q, old.SeedValues(q.Key()), cur.SeedValues(q.Key()))
+		m := k.metric(q, old.Runs, cur.Runs)
 		if q.Topic == metric.AboutThroughput && m.Verdict != result.IsUnclear && followsLoad(old, cur) {
 			m.Verdict, m.WithinTolerance = result.FollowsOfferedLoad, true
 		}
@@ -255,8 +255,34 @@ func utilizationOf(s *result.Strategy, node string) float64 {
 	return math.NaN()
 }
 
-// metric compares one metric, given its value for each seed.
-func (k *comparer) metric(q result.Quantity, before, after []float64) result.MetricChange {
+// measured returns the values of a metric in the runs that have it, such as those in which an event took place, and the
+// method that compares them. Paired runs count only if both have it, unless no pair does.
+func (k *comparer) measured(key result.MetricKey, old, cur []result.SeedMetrics,
+) (before, after []float64, method compare.Method) {
+	values := func(runs, others []result.SeedMetrics, inPairs bool) (all []float64) {
+		for i, run := range runs {
+			v, ok := run.Values[key]
+			if ok && inPairs {
+				_, ok = others[i].Values[key]
+			}
+			if ok {
+				all = append(all, v)
+			}
+		}
+		return all
+	}
+	method = k.Method
+	method.Paired = k.Paired && len(old) == len(cur) && values(old, cur, true) != nil
+	before, after = values(old, cur, method.Paired), values(cur, old, method.Paired)
+	if k.isProvisional {
+		method = method.Provisional(min(len(before), len(after)))
+	}
+	return before, after, method
+}
+
+// metric compares one metric, given the runs of both outcomes.
+func (k *comparer) metric(q result.Quantity, old, cur []result.SeedMetrics) result.MetricChange {
+	before, after, method := k.measured(q.Key(), old, cur)
 	info := q.Metric.Info()
 	c := result.MetricChange{Quantity: q.String(), Metric: q.Metric, Selector: q.Selector, Label: q.ComparedLabel(),
 		Topic: q.Topic, Unit: string(info.Unit), IsResource: info.Compare.InPoints && !info.HigherIsBetter}
@@ -266,7 +292,7 @@ func (k *comparer) metric(q result.Quantity, before, after []float64) result.Met
 			before = nil // Amounts in different currencies cannot be compared.
 		}
 	}
-	change := k.Values(info.Compare, info.HigherIsBetter, before, after)
+	change := method.Values(info.Compare, info.HigherIsBetter, before, after)
 	c.Before, c.After, c.Verdict = change.Before, change.After, change.Verdict
 	c.Change = result.Number(c.After.Mean/c.Before.Mean - 1)
 	c.Limit = result.Number(c.Before.Mean + change.Allowance)

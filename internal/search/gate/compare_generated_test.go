@@ -127,11 +127,11 @@ func TestCompareSeesEveryHarm(t *testing.T) {
 			for variant := range tier.Corpus[uint64](t, 1, 3) {
 				good := run(t, generatedScenario(t, variant, harm.setup))
 				bad := run(t, generatedScenario(t, variant, harm.setup+" "+harm.change))
-				changes := Compare(good, bad, standard)
+				changes := compareSaved(good, bad, standard)
 				if got := changeIn(changes, c.Metric.String()); got.WithinTolerance || changes.Verdict != result.Fail {
 					t.Errorf("variant %d: the harm is not reported: %+v", variant, got)
 				}
-				if got := changeIn(Compare(bad, good, standard), c.Metric.String()); !got.WithinTolerance {
+				if got := changeIn(compareSaved(bad, good, standard), c.Metric.String()); !got.WithinTolerance {
 					t.Errorf("variant %d: undoing the harm is a regression: %+v", variant, got)
 				}
 			}
@@ -164,7 +164,7 @@ func TestCompareFalseAlarms(t *testing.T) {
 			for k, before := range results {
 				for _, after := range slices.Concat(results[:k], results[k+1:]) {
 					comparisons++
-					if got := Compare(before, after, standard); got.Verdict == result.Fail {
+					if got := compareSaved(before, after, standard); got.Verdict == result.Fail {
 						alarms++
 						t.Logf("false alarm between seeds %v and %v with %s", before.Seeds, after.Seeds, settings)
 					}

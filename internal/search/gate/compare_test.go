@@ -45,6 +45,12 @@ func run(t testing.TB, s *scenario.Scenario) *result.Result {
 	return r
 }
 
+// compareSaved judges two results without their scenarios.
+func compareSaved(before, after *result.Result, o Options) *result.Changes {
+	r := ownRuns([2]*scenario.Scenario{}, [2]*result.Result{before, after})
+	return r.decide(o, false)
+}
+
 // changeIn returns the change of a metric in the first strategy, or a change without a verdict.
 func changeIn(c *result.Changes, metric string) result.MetricChange {
 	all := c.Strategies[0].Metrics
@@ -80,7 +86,7 @@ func TestCompareIgnoresKeyOnQuieterNode(t *testing.T) {
 	if isHot(before) || !isHot(after) {
 		t.Fatal("the key must stand out only with replica reads")
 	}
-	for _, f := range Compare(before, after, standard).Strategies[0].NewFindings {
+	for _, f := range compareSaved(before, after, standard).Strategies[0].NewFindings {
 		if f.Rule == rule.HotKey {
 			t.Errorf("new finding: %s", f.Message)
 		}
@@ -89,21 +95,22 @@ func TestCompareIgnoresKeyOnQuieterNode(t *testing.T) {
 
 func TestCompareReportsNewFindings(t *testing.T) {
 	before := run(t, parse(t, sessions))
-	if c := Compare(before, run(t, parse(t, sessions)), Options{}); c.Verdict != result.Pass ||
+	if c := compareSaved(before, run(t, parse(t, sessions)), Options{}); c.Verdict != result.Pass ||
 		changeIn(c, "p99").Verdict != result.IsSame {
 		t.Errorf("equal inputs differ: %+v", c)
 	}
 	wide := run(t, parse(t, strings.Replace(sessions, "session:%d", "{session}:%d", 1)))
-	c := Compare(before, wide, standard)
+	c := compareSaved(before, wide, standard)
 	got, p99 := c.Strategies[0], changeIn(c, "p99")
 	if n := got.NewFindings; c.Verdict != result.Fail || len(n) != 1 || n[0].Subjects[0].Name != "slot 14721" {
 		t.Errorf("all keys in one slot: %s, new %+v", c.Verdict, n)
 	}
 	before.Auto = new(result.AutoSeeds) // widens the intervals
-	if c := Compare(before, wide, standard); !(changeIn(c, "p99").After.High > p99.After.High) {
+	if c := compareSaved(before, wide, standard); !(changeIn(c, "p99").After.High > p99.After.High) {
 		t.Errorf("automatic seeds did not widen the interval: %+v", changeIn(c, "p99"))
 	}
-	if c := Compare(wide, before, standard); c.Verdict != result.Pass || len(c.Strategies[0].ResolvedFindings) != 1 {
+	if c := compareSaved(wide, before, standard); c.Verdict != result.Pass ||
+		len(c.Strategies[0].ResolvedFindings) != 1 {
 		t.Errorf("and back: %s, %+v", c.Verdict, c.Strategies[0].ResolvedFindings)
 	}
 }
@@ -134,7 +141,7 @@ func TestCompareSeedBySeed(t *testing.T) {
 		{"no longer measured", "cost", values{100}, nil, 1, result.IsUnknown, true},
 	} {
 		was, is := resultWith(test.metric, 1, test.was...), resultWith(test.metric, test.firstSeed, test.is...)
-		got := changeIn(Compare(was, is, standard), test.metric)
+		got := changeIn(compareSaved(was, is, standard), test.metric)
 		if got.Verdict != test.want || got.WithinTolerance != test.allowed {
 			t.Errorf("%s: got %+v", test.name, got)
 		}
@@ -147,7 +154,7 @@ func TestCompareSeedBySeed(t *testing.T) {
 func TestCompareOtherCurrency(t *testing.T) {
 	was, is := resultWith("cost", 1, 100), resultWith("cost", 1, 15_000)
 	was.Currency, is.Currency = "$", "JPY"
-	if got := changeIn(Compare(was, is, standard), "cost"); got.Verdict != result.IsUnknown {
+	if got := changeIn(compareSaved(was, is, standard), "cost"); got.Verdict != result.IsUnknown {
 		t.Errorf("got %+v", got)
 	}
 }
@@ -193,7 +200,7 @@ func TestCompareOtherLoads(t *testing.T) {
 		{"more is carried", of(400, 300, 1), of(500, 500, 0.7), result.IsBetter, result.Pass},
 		{"a node is busier than before", of(300, 300, 0.5), of(300, 300, 0.92, busy), result.IsSame, result.Fail},
 	} {
-		c := Compare(test.was, test.is, standard)
+		c := compareSaved(test.was, test.is, standard)
 		if got := c.Strategies[0].Metrics[0].Verdict; got != test.throughput || c.Verdict != test.verdict {
 			t.Errorf("%s: throughput is %s, and all %s; new: %v",
 				test.name, got, c.Verdict, c.Strategies[0].NewFindings)
@@ -221,10 +228,10 @@ func TestCompareOutages(t *testing.T) {
 		Weight:   0.05,
 	},
 		result.Diagnostic{Rule: rule.Unanswered})
-	if c := Compare(down, replaced, standard); c.Verdict != result.Pass {
+	if c := compareSaved(down, replaced, standard); c.Verdict != result.Pass {
 		t.Errorf("after a shard that stays down: %+v", c)
 	}
-	if c := Compare(of(0), replaced, standard); c.Verdict != result.Fail {
+	if c := compareSaved(of(0), replaced, standard); c.Verdict != result.Fail {
 		t.Errorf("after no fault: %+v", c)
 	}
 }
@@ -252,6 +259,32 @@ func TestNewlyMissedObjectives(t *testing.T) {
 			limits{outcome: outcome, thresholds: []result.Threshold{after}})
 		if len(got) != test.want {
 			t.Errorf("%+v: %d objectives fail", test, len(got))
+		}
+	}
+}
+
+// A seed in which an event does not take place must not erase what the others show.
+func TestMetricThatSomeSeedsLack(t *testing.T) {
+	for _, test := range []struct {
+		name       string
+		lacking    [2][]int // the indexes of the seeds, before and after
+		wantStatus result.Status
+	}{
+		{"both lack it", [2][]int{{2}, {2}}, result.StatusFailed},
+		{"each lacks another", [2][]int{{0}, {3}}, result.StatusFailed},
+		{"no pair has it", [2][]int{{0, 1}, {2, 3}}, result.StatusFailed},
+		{"too few to tell", [2][]int{{0, 1, 2}, {1, 2, 3}}, result.StatusWarned},
+	} {
+		both := [2]*result.Result{
+			resultWith("p99", 1, 1000, 1010, 1020, 1030), resultWith("p99", 1, 9000, 9010, 9020, 9030),
+		}
+		for i, r := range both {
+			for _, seed := range test.lacking[i] {
+				clear(r.Strategies[0].Runs[seed].Values)
+			}
+		}
+		if got := compareSaved(both[0], both[1], standard).Status(); got != test.wantStatus {
+			t.Errorf("%s: got the status %d, want %d", test.name, got, test.wantStatus)
 		}
 	}
 }

@@ -118,7 +118,7 @@ func startup(entries string) []string {
 func checkEffect(t *testing.T, from source, before, after *scenario.Scenario, failure string, want expectation) {
 	t.Helper()
 	was, is := from(t, before, after)
-	c := Compare(was, is, standard)
+	c := compareSaved(was, is, standard)
 	names, lines := missing(c)
 	isRight := c.Verdict == result.Pass
 	if failure != "" {
@@ -132,7 +132,7 @@ func checkEffect(t *testing.T, from source, before, after *scenario.Scenario, fa
 		t.Fatalf("the expected outcome is missing from %s", describe(c))
 	}
 	if failure != "" && want != nil {
-		if names, _ := missing(Compare(was, accepting(t, is, lines), standard)); names != "" {
+		if names, _ := missing(compareSaved(was, accepting(t, is, lines), standard)); names != "" {
 			t.Errorf("%s remain after accepting\n%s", names, lines)
 		}
 	}
@@ -273,8 +273,8 @@ func TestAcceptedFailureExcusesNoLoad(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			v.each, v.edits = reads, busy
 			was, is := simulated(t, before, v.parse(t, ""))
-			_, lines := missing(Compare(was, is, standard))
-			c := Compare(was, accepting(t, is, lines), standard)
+			_, lines := missing(compareSaved(was, is, standard))
+			c := compareSaved(was, accepting(t, is, lines), standard)
 			if c.Verdict != result.Pass || strings.Count(lines, "\n") != 1 {
 				t.Errorf("without more load, after accepting\n%s%s", lines, describe(c))
 			}

@@ -91,7 +91,7 @@ func TestEquivalentFiles(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			checkEquivalent(t, Compare(saved, run(t, both[1]), standard))
+			checkEquivalent(t, compareSaved(saved, run(t, both[1]), standard))
 		})
 	}
 }
@@ -106,10 +106,11 @@ workload.z = { kind = "keys", keys = "k:%d", count = 1000, rate = "7k/s" }
 workload.m = { kind = "keys", keys = "m:%d", count = 1000, rate = "10/s" }
 `
 	before, renamed := run(t, parse(t, text)), replace(text, "workload.z", "workload.a")
-	if c := Compare(before, run(t, parse(t, renamed)), standard); c.Verdict != result.Pass {
+	if c := compareSaved(before, run(t, parse(t, renamed)), standard); c.Verdict != result.Pass {
 		t.Errorf("a rename fails: %+v", c.Approvals)
 	}
-	if c := Compare(before, run(t, parse(t, "network.latency = '1ms'"+renamed)), standard); c.Verdict != result.Fail {
+	c := compareSaved(before, run(t, parse(t, "network.latency = '1ms'"+renamed)), standard)
+	if c.Verdict != result.Fail {
 		t.Error("a rename hides a slower network")
 	}
 }

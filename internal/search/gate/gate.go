@@ -2,7 +2,7 @@
 //
 // [Align] prepares two versions of a scenario for a fair comparison, and [Judge] judges their results. It runs both
 // systems on the later question, and tests how they recover from failures. A change to the question, such as a higher
-// forecast or a new fault, is judged by the SLO alone; see package diff. [Compare] needs only the results.
+// forecast or a new fault, is judged by the SLO alone; see package diff.
 //
 // A change to the settings is judged by every simulated metric. A change to an application is judged by what its
 // recordings show, by the resources that it uses, and by the SLO. Metrics per operation cannot judge it, because
@@ -69,25 +69,32 @@ func Align(scenarios [2]*scenario.Scenario, saved [2]*result.Result) (_ [2]*scen
 	return scenarios, err
 }
 
-// Judge is like [Compare] for the results of two scenarios that [Align] has returned, but simulates what else a fair
-// comparison needs, including more seeds if chance could decide it. If either scenario is nil, it simulates nothing.
-// Errors are those of [lab.Lab.Run].
+// Judge returns the changes between the results of two scenarios that [Align] has returned. It simulates what else a
+// fair comparison needs, including more seeds if chance could decide it. If either scenario is nil, it simulates
+// nothing, and each result stands for its own question. Errors are those of [lab.Lab.Run].
+//
+// If both results have the same seeds, runs are compared in pairs, so that a few seeds are enough to show a
+// difference. If either chose its number of seeds automatically, the intervals account for that.
 func Judge(ctx context.Context, l *lab.Lab, scenarios [2]*scenario.Scenario, results [2]*result.Result, o Options,
 ) (*result.Changes, error) {
-	if slices.Contains(scenarios[:], nil) {
-		return Compare(results[0], results[1], o), nil
+	r := ownRuns(scenarios, results)
+	if !r.areScenarios {
+		return r.decide(o, false), nil
 	}
-	r, err := runEnoughSeeds(ctx, l, scenarios, results, o)
+	r, err := runEnoughSeeds(ctx, l, scenarios, r, o)
 	if err != nil {
 		return nil, err
 	}
 	c := r.compare(o, false)
+	// No line can accept a missed limit, so the tests would only delay the answer. The same holds for harmful traffic
+	// until it is accepted, and a command such as KEYS overloads even their light runs.
+	failsAnyway := c.MissesLimit() || slices.ContainsFunc(r.decide(o, false).Strategies, hasHarmfulTraffic)
 	for i := range c.Strategies {
 		s := &c.Strategies[i]
 		if o.NoFailures || !needsFailureTest(s) {
 			continue
 		}
-		if c.MissesLimit() { // No line can accept that, so the tests would only delay the answer.
+		if failsAnyway {
 			c.FailuresSkipped = true
 			break
 		}
@@ -101,15 +108,20 @@ func Judge(ctx context.Context, l *lab.Lab, scenarios [2]*scenario.Scenario, res
 		s.Recoveries = slices.DeleteFunc(slices.Clone(changes), func(r result.RecoveryChange) bool {
 			return r.Loss == result.HostLoss && !isNews(r, changes)
 		})
+		s.Warnings = append(s.Warnings, unknownRecovery(s)...)
 	}
 	decide(c)
 	return c, nil
 }
 
-// needsFailureTest reports whether the settings of the system have changed, apart from its traffic. Traffic that fails
-// in a way that a run shows rules the test out, because a command such as KEYS overloads even its light runs.
+// needsFailureTest reports whether the settings of the system have changed, apart from its traffic.
 func needsFailureTest(s *result.StrategyChanges) bool {
-	return len(s.Causes) > 0 && !s.OnlyTraffic && !slices.ContainsFunc(s.Traffic, failsInRun) && !s.After.NoOperations()
+	return len(s.Causes) > 0 && !s.OnlyTraffic && !s.After.NoOperations()
+}
+
+// hasHarmfulTraffic reports whether the traffic of s fails in a way that a run shows.
+func hasHarmfulTraffic(s result.StrategyChanges) bool {
+	return slices.ContainsFunc(s.Traffic, failsInRun)
 }
 
 // isNews reports whether r shows a regression that none of the other changes shows as well. A silent host is the loss

@@ -56,7 +56,7 @@ func judge(t testing.TB, before, after *scenario.Scenario) *result.Changes {
 func judgeWith(t testing.TB, from source, before, after *scenario.Scenario) *result.Changes {
 	t.Helper()
 	was, is := from(t, before, after)
-	return Compare(was, is, standard)
+	return compareSaved(was, is, standard)
 }
 
 // A source returns the results to compare for two versions of a scenario.
@@ -151,7 +151,7 @@ func TestHarmfulTraffic(t *testing.T) {
 			text := strings.Replace(application, "[workload", "strategy.now.expect = 'any'\n[workload", 1)
 			before, after := recorded(t, text, common+test.before, 40), recorded(t, text, common+test.after, 40)
 			was, is := simulated(t, before, after)
-			c := Compare(was, is, standard)
+			c := compareSaved(was, is, standard)
 			names, lines := missing(c)
 			if c.Verdict != result.Fail || names != test.want {
 				t.Fatalf("%s with the failures %q", c.Verdict, names)
@@ -161,7 +161,7 @@ func TestHarmfulTraffic(t *testing.T) {
 					t.Errorf("%s is shown as better", m.Label)
 				}
 			}
-			if c := Compare(was, accepting(t, is, lines), standard); c.Verdict != result.Pass {
+			if c := compareSaved(was, accepting(t, is, lines), standard); c.Verdict != result.Pass {
 				t.Errorf("accepted: %+v", c.Approvals)
 			}
 			if c := judge(t, after, before); c.Verdict != result.Pass {
@@ -247,19 +247,20 @@ func TestApprovedSetting(t *testing.T) {
 		return run(t, parse(t, lines+"network.latency = '"+latency+"'"+sessions))
 	}
 	before := run(t, parse(t, sessions))
-	_, lines := missing(Compare(before, slower("300us", ""), standard))
+	_, lines := missing(compareSaved(before, slower("300us", ""), standard))
 	for latency, want := range map[string]result.Verdict{"300us": result.Pass, "350us": result.Fail} {
-		c := Compare(before, slower(latency, lines), standard)
+		c := compareSaved(before, slower(latency, lines), standard)
 		if c.Verdict != want || strings.Count(lines, "\n") != 1 {
 			t.Errorf("%s with\n%s: %s", latency, lines, c.Verdict)
 		}
 	}
 	// The line covers no effects once another setting may have a part in them.
-	if c := Compare(before, slower("300us", lines+"node.costs.speed = 0.1\n"), standard); c.Verdict != result.Fail {
+	c := compareSaved(before, slower("300us", lines+"node.costs.speed = 0.1\n"), standard)
+	if c.Verdict != result.Fail {
 		t.Errorf("with another change: %s", c.Verdict)
 	}
 	byEffects := slower("300us", "accept = { p99 = '1ms', p50 = '1ms' }\n")
-	if c := Compare(before, byEffects, standard); c.Verdict != result.Pass {
+	if c := compareSaved(before, byEffects, standard); c.Verdict != result.Pass {
 		t.Errorf("with a line for each effect: %+v", c.Approvals)
 	}
 }

@@ -51,8 +51,11 @@ func (k *comparer) misses(was, is limits) (all []result.Miss) {
 			isInherited, isSuspected = further != result.IsWorse, further == result.IsUnclear
 		}
 		if t.Verdict != result.Pass && (isInherited || !mayBeChance) {
-			all = append(all,
-				result.Miss{Verdict: t.Verdict, Threshold: &t, IsNew: !isInherited, IsSuspected: isSuspected})
+			m := result.Miss{Verdict: t.Verdict, Threshold: &t, IsNew: !isInherited, IsSuspected: isSuspected}
+			if t.Verdict == result.Inconclusive && t.AtLeast {
+				m.NeededS = is.outcome.SLO.NeededS
+			}
+			all = append(all, m)
 		}
 	}
 	return all

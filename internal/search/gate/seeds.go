@@ -22,18 +22,31 @@ type runs struct {
 	results [2]*result.Result // with any added seeds
 	// If both versions are scenarios, retests has an entry for each later strategy that is compared.
 	retests map[string]retest
+	ignored []scenario.IgnoredSetting // of the later version, unless it is saved
+
+	areScenarios  bool // neither version is a saved result
+	hasAddedSeeds bool
+}
+
+// ownRuns returns the runs that the versions ask for. The scenario of a saved result is nil.
+func ownRuns(scenarios [2]*scenario.Scenario, own [2]*result.Result) runs {
+	r := runs{own: own, results: own, areScenarios: !slices.Contains(scenarios[:], nil)}
+	if later := scenarios[1]; later != nil {
+		r.ignored = later.IgnoredSettings()
+	}
+	return r
 }
 
 // runEnoughSeeds returns the runs of two scenarios, with as many seeds as their verdict needs, up to the limits.
-func runEnoughSeeds(ctx context.Context, l *lab.Lab, scenarios [2]*scenario.Scenario, own [2]*result.Result, o Options,
+func runEnoughSeeds(ctx context.Context, l *lab.Lab, scenarios [2]*scenario.Scenario, first runs, o Options,
 ) (r runs, err error) {
 	eventsPerSeed := 0.0
-	for _, version := range own {
+	for _, version := range first.own {
 		eventsPerSeed += float64(version.Simulated.Events) / float64(len(version.Seeds))
 	}
 	most := int(max(compare.MinSeeds, min(mostSeeds, mostEvents/eventsPerSeed)))
-	err = compare.AddSeeds(len(own[1].Seeds), most, func(seeds int) (bool, error) {
-		r, err = runSeeds(ctx, l, scenarios, own, seeds)
+	err = compare.AddSeeds(len(first.own[1].Seeds), most, func(seeds int) (bool, error) {
+		r, err = runSeeds(ctx, l, scenarios, first, seeds)
 		return err == nil && r.dependsOnSeeds(o), err
 	})
 	return r, err
@@ -42,9 +55,7 @@ func runEnoughSeeds(ctx context.Context, l *lab.Lab, scenarios [2]*scenario.Scen
 // dependsOnSeeds reports whether more seeds could change the verdict. That is the case if no failure is confirmed,
 // but there is a regression that may be due to chance.
 func (r *runs) dependsOnSeeds(o Options) bool {
-	apparent, certain := r.compare(o, false), r.compare(o, true)
-	decide(apparent)
-	decide(certain)
+	apparent, certain := r.decide(o, false), r.decide(o, true)
 	hasSuspicion := slices.ContainsFunc(apparent.Strategies, func(s result.StrategyChanges) bool {
 		return s.HasSuspicion()
 	})
@@ -52,10 +63,11 @@ func (r *runs) dependsOnSeeds(o Options) bool {
 }
 
 // runSeeds returns the runs with the given number of seeds, which is at least that of the later version.
-func runSeeds(ctx context.Context, l *lab.Lab, scenarios [2]*scenario.Scenario, own [2]*result.Result, seeds int,
-) (runs, error) {
-	r := runs{own: own, results: own, retests: map[string]retest{}}
-	if seeds > len(own[1].Seeds) {
+func runSeeds(ctx context.Context, l *lab.Lab, scenarios [2]*scenario.Scenario, first runs, seeds int) (runs, error) {
+	r, own := first, first.own
+	r.retests = map[string]retest{}
+	r.hasAddedSeeds = seeds > len(own[1].Seeds)
+	if r.hasAddedSeeds {
 		var trials []lab.Trial
 		for i, s := range scenarios {
 			t := lab.AsWritten(s)

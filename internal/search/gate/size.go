@@ -239,6 +239,8 @@ var warningSizes = map[result.ChangeWarningKind]sizing{
 	result.LoadLowered:      {unit: percent, twoWay: true, ifZero: "removed"},
 	result.HeadroomLost:     {unit: percent.followedBy("utilization")},
 	result.CostUnknown:      {ifZero: "not comparable"},
+	result.RecoveryUnknown:  {ifZero: "not comparable"},
+	result.SettingIgnored:   {ifZero: "has no effect"},
 	result.StrategyRemoved:  {ifZero: "removed"},
 	result.AllowedMissWorse: {ifZero: "missed by more"},
 	result.FewerSeeds:       {unit: count("seeds"), twoWay: true},

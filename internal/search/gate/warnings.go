@@ -6,6 +6,7 @@ import (
 
 	"hotslot/internal/patch"
 	"hotslot/internal/scenario"
+	"hotslot/internal/scenario/diff"
 	"hotslot/result"
 )
 
@@ -39,15 +40,38 @@ func lostSafeguards(s *result.StrategyChanges, model result.Model) (all []result
 	return all
 }
 
-// changedConstants returns a warning if any of the settings is a constant of the model.
-func changedConstants(settings []result.SettingChange) []result.ChangeWarning {
+// changedConstants returns a warning if q has given the earlier version any of the settings as a constant of the model.
+// A constant that it could not be given counts too, because a cheaper one can then hide a regression.
+func changedConstants(settings []result.SettingChange, q diff.Question) []result.ChangeWarning {
 	constants := slices.DeleteFunc(slices.Clone(settings), func(s result.SettingChange) bool {
-		return scenario.ClassOf(patch.Path(s.Path)) != scenario.ClassAssumption
+		path := patch.Path(s.Path)
+		return !q.CoversConstant(path) && scenario.ClassOf(path) != scenario.ClassAssumption
 	})
 	if len(constants) == 0 {
 		return nil
 	}
 	return []result.ChangeWarning{{Kind: result.ConstantsChanged, Replacement: newValues("", constants)}}
+}
+
+// ignoredChanges returns a warning for each new value that has no effect, so that nothing has judged it.
+func ignoredChanges(settings []result.SettingChange, ignored []scenario.IgnoredSetting) (all []result.ChangeWarning) {
+	for _, s := range settings {
+		holdsIt := func(in scenario.IgnoredSetting) bool { return in.Path.Contains(patch.Path(s.Path)) }
+		if i := slices.IndexFunc(ignored, holdsIt); i >= 0 && s.After != "" {
+			all = append(all,
+				result.ChangeWarning{Kind: result.SettingIgnored, Subject: s.Path, Replacement: ignored[i].Reason})
+		}
+	}
+	return all
+}
+
+// unknownRecovery returns a warning if s has harmful traffic, and no recovery from the loss of a primary to compare.
+func unknownRecovery(s *result.StrategyChanges) []result.ChangeWarning {
+	isUnknown := func(r result.RecoveryChange) bool { return r.Loss == result.PrimaryLoss && r.NeitherRecovers() }
+	if !hasHarmfulTraffic(*s) || !slices.ContainsFunc(s.Recoveries, isUnknown) {
+		return nil
+	}
+	return []result.ChangeWarning{{Kind: result.RecoveryUnknown}}
 }
 
 // incomparableMetrics returns the warnings about metrics that only one version has.
