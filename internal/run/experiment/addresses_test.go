@@ -29,19 +29,24 @@ type addressTrial struct {
 }
 
 // readAddressTrials returns the trials, except those with reused addresses, new node IDs or no cluster-announce-ip.
-func readAddressTrials(t *testing.T) (trials []addressTrial) {
-	data, err := os.ReadFile("testdata/addresses.jsonl")
+func readAddressTrials(t *testing.T) []addressTrial {
+	return slices.DeleteFunc(readTrials[addressTrial](t, "addresses.jsonl"), func(trial addressTrial) bool {
+		return slices.Contains([]string{"swap", "primary-blank", "primary-unannounced"}, trial.Case)
+	})
+}
+
+// readTrials decodes each line of a file in testdata.
+func readTrials[T any](t *testing.T, file string) (trials []T) {
+	data, err := os.ReadFile("testdata/" + file)
 	if err != nil {
 		t.Fatal(err)
 	}
 	for line := range strings.Lines(string(data)) {
-		var trial addressTrial
+		var trial T
 		if err := json.Unmarshal([]byte(line), &trial); err != nil {
 			t.Fatal(err)
 		}
-		if !slices.Contains([]string{"swap", "primary-blank", "primary-unannounced"}, trial.Case) {
-			trials = append(trials, trial)
-		}
+		trials = append(trials, trial)
 	}
 	return trials
 }
@@ -149,6 +154,23 @@ client.refresh_interval = "5s"
 client.refresh_on = { MOVED = "0s", ASK = "0s", CONNECTION = "400ms" }`,
 }
 
+// scenarioOf returns the trial's scenario with the settings of one of its clients.
+func (trial *addressTrial) scenarioOf(client string) string {
+	library, seeds, _ := strings.Cut(client, "/")
+	text := trial.scenario() + trialClients[library]
+	if seeds == "name" {
+		text += "\nclient.seed_nodes = \"name\""
+	}
+	return text
+}
+
+func totalOutage(f *result.Fault) (seconds float64) {
+	for _, o := range f.Outages {
+		seconds += o.ToS - o.FromS
+	}
+	return seconds
+}
+
 func outageClass(seconds float64, recovered bool) string {
 	switch {
 	case !recovered:
@@ -185,18 +207,10 @@ func TestClientsWithNewAddresses(t *testing.T) {
 			continue
 		}
 		for _, client := range slices.Sorted(maps.Keys(trial.Clients)) {
-			library, seeds, _ := strings.Cut(client, "/")
-			text := trial.scenario() + trialClients[library]
-			if seeds == "name" {
-				text += "\nclient.seed_nodes = \"name\""
-			}
 			key, outages := group(&trial, client), ""
-			for _, s := range runSeeds(t, text, tier.Pick(t, 1, 5)) {
+			for _, s := range runSeeds(t, trial.scenarioOf(client), tier.Pick(t, 1, 5)) {
 				f := s.Accounting.Fault
-				seconds := 0.0
-				for _, o := range f.Outages {
-					seconds += o.ToS - o.FromS
-				}
+				seconds := totalOutage(f)
 				outages += fmt.Sprintf(" %.0f", seconds)
 				if !f.Recovered {
 					outages += "+"
@@ -218,6 +232,33 @@ func TestClientsWithNewAddresses(t *testing.T) {
 	t.Logf("%d of %d outages are in a class that was seen", right, total)
 	if 100*right < 85*total {
 		t.Errorf("only %d of %d outages are in a class that was seen", right, total)
+	}
+}
+
+// These trials were made after the model was finished. Do not fit it to them. Each simulated outage is compared with
+// the one real outage of its client, and the score must not fall below the published one.
+func TestHeldOutAddressTrials(t *testing.T) {
+	published := tier.Pick(t, 19, 97)
+	var right, total int
+	seeds := tier.Pick(t, 1, 5)
+	for _, trial := range readTrials[addressTrial](t, "addresses_held_out.jsonl") {
+		for _, client := range slices.Sorted(maps.Keys(trial.Clients)) {
+			real, outages := trial.Clients[client], ""
+			for _, s := range runSeeds(t, trial.scenarioOf(client), seeds) {
+				f := s.Accounting.Fault
+				class := outageClass(totalOutage(f), f.Recovered)
+				outages += fmt.Sprintf(" %.0f s (%s)", totalOutage(f), class)
+				total++
+				if class == outageClass(real.Outage, real.Recovered) {
+					right++
+				}
+			}
+			t.Logf("%s, %s: real %v, simulated%s", trial.Name, client, real, outages)
+		}
+	}
+	t.Logf("%d of %d outages are in the class of the real one", right, total)
+	if right < published {
+		t.Errorf("only %d of %d outages are in the class of the real one, want %d", right, total, published)
 	}
 }
 
