@@ -272,11 +272,23 @@ func listScenarios(sel selection) (sections []section, _ error) {
 
 // listLibraries lists the client libraries or, if the keyword names one, the settings that it implies.
 func listLibraries(sel selection) ([]section, error) {
-	release, defaults := scenario.LibraryDefaults(sel.keyword)
+	release, defaults, withSentinel := scenario.LibraryDefaults(sel.keyword)
 	if release == "" {
 		return rowsOf(scenario.Libraries, nameAlone)(sel)
 	}
-	s := section{title: "Defaults of " + release}
+	sections := []section{defaultsSection("Defaults of "+release, defaults)}
+	if withSentinel != nil {
+		sections = append(sections, defaultsSection("With Sentinel", withSentinel))
+	}
+	library, _, _ := strings.Cut(release, "@")
+	note := "For the other settings, run: simulate list settings client\nReleases: " +
+		strings.Join(scenario.LibraryReleases(library), ", ") + "\n"
+	return append(sections, section{note: note}), nil
+}
+
+// defaultsSection lists the settings of a library's profile with their descriptions.
+func defaultsSection(title string, defaults patch.Patch) section {
+	s := section{title: title}
 	var previous string
 	for _, c := range defaults {
 		row := []string{string(c.Path), patch.Literal(c.Value), ""}
@@ -285,10 +297,7 @@ func listLibraries(sel selection) ([]section, error) {
 		}
 		s.rows = append(s.rows, row)
 	}
-	library, _, _ := strings.Cut(release, "@")
-	note := "For the other settings, run: simulate list settings client\nReleases: " +
-		strings.Join(scenario.LibraryReleases(library), ", ") + "\n"
-	return []section{s, {note: note}}, nil
+	return s
 }
 
 const enhancedIONote = `GETs/s ranges from no gain from enhanced I/O to the provider's figure for its newest version.

@@ -37,6 +37,7 @@ type binder struct {
 
 	applications  []*Application // see expandApplications
 	statesLatency bool           // see loader.statesLatency
+	deployment    string         // see profileDeployment
 }
 
 // shared holds what the binders of all strategies have in common.
@@ -349,6 +350,9 @@ func (b *binder) client(v *value, c *client.Config) {
 	profile := libraryProfile(v.table().text("library"))
 	if profile != nil {
 		b.table(profile, c, "client")
+	}
+	if changes := profileChanges(v.table().text("library"), b.deployment); changes != nil {
+		b.table(changes, c, "client")
 	}
 	if profile != nil || v.has("refresh_on") { // RefreshOn will take precedence, so it must include the shorthands
 		for key, errors := range refreshShorthands {

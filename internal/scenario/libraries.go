@@ -2,11 +2,13 @@ package scenario
 
 import (
 	_ "embed"
+	"fmt"
 	"slices"
 	"strings"
 	"sync"
 
 	"hotslot/internal/patch"
+	"hotslot/sim/fault"
 )
 
 //go:embed libraries.txt
@@ -74,10 +76,11 @@ func libraryRelease(name string) string {
 	return ""
 }
 
-// LibraryDefaults returns the release that models the named library, and the client settings that it implies. It
-// returns no settings if the library is unknown.
-func LibraryDefaults(name string) (release string, settings patch.Patch) {
-	return libraryRelease(name), libraryProfile(name).leaves().Under("client")
+// LibraryDefaults returns the release that models the named library, the client settings that it implies, and those
+// that replace them with Sentinel. It returns no settings if the library is unknown.
+func LibraryDefaults(name string) (release string, settings, withSentinel patch.Patch) {
+	settings = libraryProfile(name).leaves().Under("client")
+	return libraryRelease(name), settings, profileChanges(name, string(KindSentinel)).leaves().Under("client")
 }
 
 // libraryProfile returns the settings of the named library, or nil if it is unknown.
@@ -86,5 +89,85 @@ func libraryProfile(name string) *value {
 	if profile == nil {
 		return nil
 	}
-	return profile.filter(func(key string) bool { return key != reportedAs })
+	return profile.filter(func(key string) bool { return key != reportedAs && !lists(key, string(KindSentinel)) })
+}
+
+// releasesFrom returns the release that models the named library, followed by the newer ones in ascending order.
+func releasesFrom(name string) []string {
+	own := libraryRelease(name)
+	library, _, _ := strings.Cut(own, "@")
+	releases := LibraryReleases(library)
+	releases = releases[:slices.Index(releases, own)+1]
+	slices.Reverse(releases)
+	return releases
+}
+
+// lists reports whether the name of a subtable, such as "sentinel, standalone", includes a deployment.
+func lists(key, deployment string) bool { return slices.Contains(strings.Split(key, ", "), deployment) }
+
+// subprofile returns the subtable that a release's own profile has for a deployment, or nil.
+func subprofile(release, deployment string) *value {
+	profile := libraries().get(release)
+	for _, key := range profile.table().keys {
+		if lists(key, deployment) {
+			return profile.get(key)
+		}
+	}
+	return nil
+}
+
+// profileDeployment returns the deployment whose subtable of a profile applies to the settings in tree, or "".
+func (b *binder) profileDeployment(tree *value) string {
+	pods, _ := tree.at("proxy.pods").data.(int64)
+	nodeType, _ := tree.at("node.type").data.(string)
+	switch {
+	case tree.at("cluster.kind").data != string(KindSentinel) || pods > 0:
+		return ""
+	case providerOf(b.catalog.Find(nodeType)) != "":
+		return "managed"
+	}
+	return string(KindSentinel)
+}
+
+// profileChanges returns the settings in which the named library's client for a deployment differs, or nil if neither
+// that release nor a newer one lists any.
+func profileChanges(name, deployment string) *value {
+	for _, release := range releasesFrom(name) {
+		if profile := subprofile(release, deployment); profile != nil {
+			return profile
+		}
+	}
+	return nil
+}
+
+// libraryNotes returns notes on what is assumed about a release that has not been measured with Sentinel and blocking
+// commands, and on blocking commands that the library cuts short.
+func (s *Settings) libraryNotes() (notes []string) {
+	c, release := &s.Client, libraryRelease(s.Client.Library)
+	assume := func(situation, setting string, value any) {
+		if release != "" && subprofile(release, string(KindSentinel)) == nil {
+			notes = append(notes, fmt.Sprintf("client.library: %s has not been measured with %s. "+
+				"The results assume client.%s = %s", release, situation, setting, patch.Literal(value)))
+		}
+	}
+	if s.Cluster.NumSentinels() > 0 && s.Proxy.Pods == 0 && s.Provider() == "" && s.hasOutage() {
+		assume("Sentinel", "subscribe_to_sentinels", c.SubscribeToSentinels)
+	}
+	if s.hasConsumers() && (c.Timeout > 0 || c.Deadline > 0) {
+		assume("blocking commands", "blocking_commands", string(c.BlockingCommands))
+	}
+	for _, w := range s.Workloads {
+		if w.hasConsumers() && c.CutsShort(w.BlockTimeout) {
+			notes = append(notes, fmt.Sprintf("workload.%s.block_timeout: the client's timeout or deadline ends a "+
+				"blocking command first, so consumers time out on an empty queue. Set a shorter block_timeout", w.Name))
+		}
+	}
+	return notes
+}
+
+// hasOutage reports whether some event takes nodes out of service.
+func (s *Settings) hasOutage() bool {
+	return slices.ContainsFunc(s.Events, func(e fault.Event) bool {
+		return e.Do.Has(fault.CausesOutage) && !e.When.Never()
+	})
 }

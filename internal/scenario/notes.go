@@ -65,6 +65,7 @@ func (s *Settings) notes() (notes []string) {
 	}
 	notes = append(notes, s.applicationNotes()...)
 	notes = append(notes, s.queueNotes()...)
+	notes = append(notes, s.libraryNotes()...)
 	notes = append(notes, s.clusterNotes()...)
 	notes = append(notes, s.coldStartNotes()...)
 	noteCacheTTL := func(table string, c *cache.Config) {

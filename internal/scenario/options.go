@@ -39,17 +39,20 @@ func (s *Settings) LibraryName() string {
 
 // LibraryOptions returns the lines of code with which the client library makes the changes that led to s, and the
 // client settings for which it has no option. A change that only returns to one of the defaults needs none.
+// If s has an outage, a comment says so when an option has not been tried in a real one.
 func (s *Settings) LibraryOptions(changes, defaults patch.Patch) (lines, lacking []string) {
 	if s.Client.Library == "" {
 		return nil, nil
 	}
 	var shared, own, owners []string // The options for some workloads come last, after their names.
+	isUntried := false
 	for _, c := range changes {
 		if option, ok := s.LibraryOption(c.Path); ok {
 			if keys := c.Path.Keys(); keys[0] == "workload" {
 				own, owners = append(own, option), appendNew(owners, keys[1])
 			} else {
 				shared = append(shared, option)
+				isUntried = isUntried || !s.wasTried(c.Path)
 			}
 			continue
 		}
@@ -62,6 +65,10 @@ func (s *Settings) LibraryOptions(changes, defaults patch.Patch) (lines, lacking
 		return nil, lacking
 	}
 	heading := s.optionsHeading()
+	if isUntried && s.hasOutage() {
+		shared = append([]string{commentMarker(heading) + " not tried with " + s.LibraryName() + " in a real failover"},
+			shared...)
+	}
 	if own != nil && len(owners) < len(s.Workloads) {
 		shared = append(shared, commentMarker(heading)+" only for "+text.List(owners)+
 			"; use a separate client if the others would be affected")
@@ -80,6 +87,24 @@ func commentMarker(heading string) string {
 
 // headingKey is the entry of options.txt that says where the options of a library go.
 const headingKey = "heading"
+
+// triedKey is the entry of options.txt that lists the settings whose options have been tried in a real failover.
+const triedKey = "tried"
+
+// wasTried reports whether the option for a client setting has been tried with the release and the deployment of s.
+func (s *Settings) wasTried(path patch.Path) bool {
+	options := libraryOptions().get(libraryRelease(s.Client.Library)).get(string(s.clientDeployment()))
+	setting := strings.TrimPrefix(string(path), "client.")
+	return s.Provider() == "" && s.optionApplies(options.table().text(triedKey), setting)
+}
+
+// clientDeployment returns the kind of deployment that the application's clients connect to.
+func (s *Settings) clientDeployment() Kind {
+	if kind := s.Cluster.Kind; s.Proxy.Pods == 0 && (kind == KindCluster || kind == KindSentinel) {
+		return kind
+	}
+	return KindStandalone
+}
 
 // optionsHeading returns the comment that comes before the options of the library of s, or "" if there is none.
 func (s *Settings) optionsHeading() string {
@@ -122,6 +147,9 @@ func (s *Settings) LibraryOption(path patch.Path) (option string, ok bool) {
 		return "", false
 	}
 	setting := strings.Join(keys, ".")
+	if setting == "subscribe_to_sentinels" && s.Provider() != "" { // Its Sentinels exist only in the model.
+		return "", false
+	}
 	for _, entries := range s.optionTables() {
 		for _, key := range entries.keys {
 			if view.optionApplies(key, setting) {
@@ -135,17 +163,11 @@ func (s *Settings) LibraryOption(path patch.Path) (option string, ok bool) {
 // optionTables returns the tables of options.txt that apply to the library and the deployment of s,
 // in order of precedence.
 func (s *Settings) optionTables() (tables []*table) {
-	deployment := KindStandalone
-	if kind := s.Cluster.Kind; s.Proxy.Pods == 0 && (kind == KindCluster || kind == KindSentinel) {
-		deployment = kind
-	}
-	own := libraryRelease(s.Client.Library)
-	library, _, _ := strings.Cut(own, "@")
-	releases := LibraryReleases(library)
-	for _, release := range slices.Backward(releases[:slices.Index(releases, own)+1]) {
+	deployment := s.clientDeployment()
+	for _, release := range releasesFrom(s.Client.Library) {
 		options := libraryOptions().get(release)
 		for _, key := range options.table().keys {
-			if slices.Contains(strings.Split(key, ", "), string(deployment)) {
+			if lists(key, string(deployment)) {
 				tables = append(tables, options.get(key).table())
 			}
 		}

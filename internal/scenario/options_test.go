@@ -2,6 +2,7 @@ package scenario
 
 import (
 	"cmp"
+	"encoding/json"
 	"fmt"
 	"os"
 	"slices"
@@ -147,6 +148,77 @@ func TestOptionsCombine(t *testing.T) {
 	}
 }
 
+const withOutage = `event.e={ at = "1s", do = "freeze", node = "primary 0" }; `
+
+func TestUntriedOptions(t *testing.T) {
+	const sentinel = "cluster.kind=sentinel; "
+	for changes, want := range map[string]bool{
+		sentinel + withOutage + "client.library=ioredis; client.subscribe_to_sentinels=true": false,
+		sentinel + withOutage + "client.library=go-redis; client.timeout=1s":                 false,
+		sentinel + withOutage + "client.library=go-redis@9.7; client.timeout=1s":             true,
+		sentinel + withOutage + "client.library=go-redis; client.pool.wait_timeout=1s":       true,
+		sentinel + withOutage + "client.library=rueidis; client.timeout=1s":                  true,
+		withOutage + "client.library=go-redis; client.timeout=1s":                            true,
+		"client.library=go-redis; client.timeout=1s":                                         false,
+	} {
+		lines, _ := settingsWith(t, changes).LibraryOptions(patch.Set(lastPath(changes), 1), nil)
+		if got := strings.Contains(lines[0], "not tried"); got != want {
+			t.Errorf("%s: got %q", changes, lines)
+		}
+	}
+}
+
+// The trials with Sentinel used the options as they are printed, and include each one that is listed as tried.
+func TestTriedOptions(t *testing.T) {
+	data, err := os.ReadFile("../run/experiment/testdata/sentinel.jsonl")
+	if err != nil {
+		t.Fatal(err)
+	}
+	used := map[string]bool{} // by release and setting
+	for line := range strings.Lines(string(data)) {
+		var trial struct {
+			Configurations map[string]struct{ Settings, Options []string }
+		}
+		if err := json.Unmarshal([]byte(line), &trial); err != nil {
+			t.Fatal(err)
+		}
+		for name, c := range trial.Configurations {
+			library, _, _ := strings.Cut(name, "/")
+			changes := "cluster.kind=sentinel; client.library=" + library
+			var set patch.Patch
+			for _, setting := range c.Settings {
+				changes += "; " + strings.Replace(setting, " = ", "=", 1)
+				set = set.Set(lastPath(changes), 1)
+				used[libraryRelease(library)+" "+string(lastPath(changes))] = true
+			}
+			s := settingsWith(t, changes)
+			lines, lacking := s.LibraryOptions(set, nil)
+			isHeading := func(line string) bool { return line == s.optionsHeading() }
+			lines, c.Options = slices.DeleteFunc(lines, isHeading), slices.DeleteFunc(c.Options, isHeading)
+			if lacking == nil && !slices.Equal(lines, c.Options) {
+				t.Errorf("%s was tried with %q, but the options are now %q", name, c.Options, lines)
+			}
+		}
+	}
+	for _, release := range libraries().table().keys {
+		tried := libraryOptions().get(release).get("sentinel").table().text(triedKey)
+		for term := range strings.FieldsSeq(strings.ReplaceAll(tried, ",", "")) {
+			if setting, _, _ := strings.Cut(term, "="); !used[release+" client."+setting] {
+				t.Errorf("%s: no trial has %s", release, setting)
+			}
+		}
+	}
+}
+
+// A managed service has no Sentinels that a client could subscribe to.
+func TestNoSubscriptionToManagedService(t *testing.T) {
+	s := settingsWith(t, "cluster.kind=sentinel; node.type=cache.m7g.large; client.library=ioredis; "+
+		"client.subscribe_to_sentinels=true")
+	if option, ok := s.LibraryOption("client.subscribe_to_sentinels"); ok {
+		t.Errorf("got %q", option)
+	}
+}
+
 // An optionEntry is one line of options.txt.
 type optionEntry struct {
 	deployments string // "" for all
@@ -157,7 +229,7 @@ type optionEntry struct {
 func optionEntries(release string) (all []optionEntry) {
 	for _, leaf := range libraryOptions().get(release).leaves() {
 		keys := append([]string{""}, leaf.Path.Keys()...)
-		if key := keys[len(keys)-1]; key != headingKey {
+		if key := keys[len(keys)-1]; key != headingKey && key != triedKey {
 			all = append(all, optionEntry{keys[len(keys)-2], key, leaf.Value.(string)})
 		}
 	}

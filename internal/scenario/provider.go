@@ -13,8 +13,11 @@ import (
 
 // Provider returns the managed service that runs the cluster, such as "ElastiCache". It returns "" for a cluster
 // without a node type, or with one that the scenario defines.
-func (s *Settings) Provider() string {
-	if t := s.Node.Hardware; t != nil && t.Provider != catalog.Custom {
+func (s *Settings) Provider() string { return providerOf(s.Node.Hardware) }
+
+// providerOf returns the managed service that offers a node type, which may be nil, or "".
+func providerOf(t *catalog.NodeType) string {
+	if t != nil && t.Provider != catalog.Custom {
 		return t.Provider
 	}
 	return ""

@@ -484,6 +484,7 @@ func (b *binder) settings(tree *value) Settings {
 	s := schema.Default[Settings]()
 	s.Applications = b.applications
 	tree = b.inheritWorkloads(tree)
+	b.deployment = b.profileDeployment(tree)
 	b.table(tree, &s, "")
 	if b.hasTooManyErrors() {
 		return s

@@ -137,7 +137,7 @@ var nodeRequirements = []requirement{
 var clientRequirements = []requirement{
 	{"client.", `read_from initial_slot_map on_moved max_redirects asking refresh_* check_replicas when_disconnected
 		close_stale_connections subscribe_to_sentinels reconnect_tick known_nodes_only seed_nodes forgets_seeds
-		known_addresses_only old_address_timeout`,
+		known_addresses_only old_address_timeout notification_delay retry_same_node`,
 		"behind a proxy, which routes the commands. Use the [proxy] table instead",
 		func(u *usage) bool { return u.Proxy.Pods == 0 }},
 	{"client.", `stateless cpu_per_slot_map pool.connect_* pool.keep_* pool.initial_size pool.backoff*
@@ -146,9 +146,11 @@ var clientRequirements = []requirement{
 		func(u *usage) bool { return u.Proxy.Pods == 0 }},
 
 	{"client.", "max_redirects on_moved asking refresh_on_ask known_nodes_only", withoutCluster, (*usage).hasSlots},
-	{"client.", "refresh_on_error refresh_command refresh_connects_first",
-		"with Sentinel, whose clients always ask a Sentinel after an error. Remove it",
+	{"client.", "refresh_command refresh_connects_first", alwaysAsksSentinel,
 		func(u *usage) bool { return u.Cluster.NumSentinels() == 0 }},
+	{"client.", "refresh_on_error", alwaysAsksSentinel, func(u *usage) bool {
+		return u.Cluster.NumSentinels() == 0 || u.Client.Pipelined || u.Client.Pool.KeepOnTimeout
+	}},
 	{"client.", "refresh_* cpu_per_slot_map check_replicas close_stale_connections",
 		`without cluster.kind = "cluster" or "sentinel"`,
 		func(u *usage) bool {
@@ -159,7 +161,16 @@ var clientRequirements = []requirement{
 		`without cluster.restart_address = "new"`, func(u *usage) bool { return u.Cluster.RenewsAddresses() }},
 	{"client.", "old_address_timeout", "while client.pool.connect_timeout is set. Change that instead",
 		func(u *usage) bool { return u.Client.Pool.ConnectTimeout == 0 }},
-	{"client.", "subscribe_to_sentinels", withoutSentinel, (*usage).usesSentinel},
+	{"client.", "subscribe_to_sentinels notification_delay retry_same_node", withoutSentinel, (*usage).usesSentinel},
+	{"client.", "notification_delay", "with client.subscribe_to_sentinels = false",
+		func(u *usage) bool { return u.Client.SubscribeToSentinels }},
+	{"client.", "blocking_*", "without a workload that sends blocking commands", (*usage).hasConsumers},
+	{"client.", "blocking_*", "without client.timeout or client.deadline",
+		func(u *usage) bool { return u.Client.Timeout > 0 || u.Client.Deadline > 0 }},
+	{"client.", "blocking_margin", `without client.timeout and client.blocking_commands = "extended"`,
+		func(u *usage) bool {
+			return u.Client.Timeout > 0 && u.Client.BlockingCommands == client.BlockingExtended
+		}},
 	{"client.", "read_from check_replicas", withoutReplicas, (*usage).mayReplicate},
 	{"client.", "refresh_synchronized", "without client.refresh_interval", func(u *usage) bool {
 		return u.Client.RefreshInterval > 0
@@ -175,7 +186,7 @@ var clientRequirements = []requirement{
 		delays := u.Client.RetryDelays
 		return u.Client.Retries > 0 || u.hasSlots() && (delays.Has(wire.Moved) || delays.Has(wire.Ask))
 	}},
-	{"client.", "retry_on retry_reads_only batch_retries", "without client.retries = 1 or more",
+	{"client.", "retry_on retry_reads_only retry_same_node batch_retries", "without client.retries = 1 or more",
 		func(u *usage) bool { return u.Client.Retries > 0 }},
 	{"client.", "retry_backoff* retry_jitter", "without client.retries = 1 or more",
 		func(u *usage) bool { return u.Client.Retries > 0 || u.Client.WhenDisconnected != client.Connect }},
@@ -233,6 +244,8 @@ var clientRequirements = []requirement{
 	{"client.sampler.", "sample_ratio", "without client.sampler.counters = 1 or more",
 		func(u *usage) bool { return u.Client.Sampler.Counters > 0 }},
 }
+
+const alwaysAsksSentinel = "with Sentinel, whose clients ask a Sentinel whenever they reconnect. Remove it"
 
 const beyondMaxAttempts = "beyond client.max_attempts, which counts the first attempt and may come from the library. " +
 	"Raise that too"

@@ -73,6 +73,12 @@ type Config struct {
 
 	SubscribeToSentinels bool `toml:"subscribe_to_sentinels" default:"true" about:"sentinel: subscribe to failover notifications; if false, clients find the new primary only when the old one disconnects"`
 
+	NotificationDelay time.Duration `toml:"notification_delay" advanced:"true" range:"0s to 1h" about:"sentinel: if set, look for the new primary only this long after a notification, and connect to all replicas first"`
+	RetrySameNode     bool          `toml:"retry_same_node" advanced:"true" about:"sentinel: a retry goes to the same node as the first attempt, even after a failover"`
+
+	BlockingCommands BlockingCommands `toml:"blocking_commands" toml-proxy:"-" default:"extended" choices:"extended, limited, unlimited" about:"time limit of a command such as BRPOP: its block_timeout plus timeout, the same timeout and deadline as any command, or none"`
+	BlockingMargin   time.Duration    `toml:"blocking_margin" advanced:"true" toml-proxy:"-" range:"0s to 1h" about:"if set, this is added to the block_timeout of an extended blocking command, instead of timeout"`
+
 	Stateless bool `toml:"stateless" toml-proxy:"-" about:"load the slot map before every operation, as a short-lived process would"`
 
 	WaitTimeout time.Duration `toml:"wait_timeout" toml-proxy:"-" bare:"ms" about:"timeout of the WAIT command in workloads that set wait_replicas; 0 means no limit"`
@@ -255,6 +261,23 @@ const (
 	Detour  WhenDisconnected = "random-node" // send to a random primary, whose MOVED may name a new owner
 	Wait    WhenDisconnected = "wait"        // queue until the process has reconnected
 )
+
+// BlockingCommands selects how Config.Timeout and Config.Deadline apply to a consumer's blocking command.
+// The zero value means BlockingExtended.
+type BlockingCommands string
+
+// Time limits of a blocking command.
+const (
+	BlockingExtended  BlockingCommands = "extended"  // the timeout begins when the command's own timeout ends
+	BlockingLimited   BlockingCommands = "limited"   // those of any command, so a long wait for a job fails
+	BlockingUnlimited BlockingCommands = "unlimited" // none, so a consumer can wait forever for a node that hangs
+)
+
+// CutsShort reports whether a blocking command times out before its own timeout, which is 0 if it has none.
+func (c *Config) CutsShort(block time.Duration) bool {
+	isShorter := func(limit time.Duration) bool { return limit > 0 && (block == 0 || limit <= block) }
+	return c.BlockingCommands == BlockingLimited && (isShorter(c.Timeout) || isShorter(c.Deadline))
+}
 
 // Jitter selects how much of a retry delay is random. The zero value means JitterEqual.
 type Jitter string

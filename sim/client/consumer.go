@@ -1,6 +1,7 @@
 package client
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -137,11 +138,10 @@ func (g *generator) blocks(id wire.OpID) bool {
 	return step == queue.Wait
 }
 
-// startTimeout restarts the timeout of blocking call k. As in most libraries, the usual
-// timeout begins when the command's own timeout ends.
-func (p *consumerPool) startTimeout(now sim.Time, k call, usual time.Duration) {
-	if block := p.gen.Queue.BlockTimeout; block > 0 {
-		k.timeoutAt = now.Add(block + usual)
+// startTimeout restarts the timeout of blocking call k, if it has one. It begins when the command's own timeout ends.
+func (p *consumerPool) startTimeout(now sim.Time, k call, cfg *Config) {
+	if block := p.gen.Queue.BlockTimeout; block > 0 && cfg.BlockingCommands != BlockingUnlimited {
+		k.timeoutAt = now.Add(block + cmp.Or(cfg.BlockingMargin, cfg.Timeout))
 		p.blockTimers.addTimeout(timer{at: k.timeoutAt, call: k.id})
 	}
 }

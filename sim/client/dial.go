@@ -218,6 +218,18 @@ func (ps *connPools) handleDial(now sim.Time, ref sim.Ref, m *wire.Message) {
 	}
 }
 
+// failWaiting fails the commands of a process that wait for an idle or new connection to node.
+func (ps *connPools) failWaiting(now sim.Time, process uint16, node sim.ActorID) {
+	for p := ps.get(process, node); p.hasWaiters(); {
+		ps.user.failUnsent(now, node, p.popWaiter(), wire.ConnectionError)
+	}
+	for i := range uint32(len(ps.dialer.dials.All)) {
+		if d := &ps.dialer.dials.All[i]; d.claimed && d.process == process && d.node == node {
+			ps.failDial(now, i, wire.ConnectionError)
+		}
+	}
+}
+
 // failDial fails the current attempt of dial i and any commands that claimed it.
 // With Pool.KeepOpen, the pool tries again after a backoff.
 func (ps *connPools) failDial(now sim.Time, i uint32, err wire.Status) {

@@ -118,9 +118,12 @@ func (c *Client) reconnectDeadline(p *part) sim.Time {
 }
 
 // slotMapLoaded is called after a process has received a new slot map.
-func (c *Client) slotMapLoaded(now sim.Time, process uint16, before wire.Addresses) {
+func (c *Client) slotMapLoaded(now sim.Time, process uint16, before slotMap) {
 	c.Processors.run(now, process, c.cfg.CPUPerSlotMap)
-	c.leaveOldAddresses(now, process, before)
+	c.leaveOldAddresses(now, process, before.addresses)
+	if c.shape.Sentinels > 0 && before.onlyPrimary() != c.router.maps[process].onlyPrimary() {
+		c.leavePrimary(now, process, before.onlyPrimary())
+	}
 	if c.cfg.CloseStaleConnections {
 		c.closeStaleConnections(now, process)
 	}
@@ -136,7 +139,10 @@ func (c *Client) closeStaleConnections(now sim.Time, process uint16) {
 	if !slices.Contains(isListed, false) && len(c.links.byProcess[process]) == 0 {
 		return
 	}
-	isStale := func(_ *part, node sim.ActorID) bool { return c.links.down(process, node) != nil || !isListed[node] }
+	isStale := func(p *part, node sim.ActorID) bool {
+		awaitsFailover := c.shape.Sentinels > 0 && !p.toReplica // see leavePrimary
+		return !awaitsFailover && (c.links.down(process, node) != nil || !isListed[node])
+	}
 	for k := range c.calls.outstanding(process) {
 		c.failPartsFor(now, k, isStale)
 	}

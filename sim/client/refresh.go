@@ -21,6 +21,7 @@ const (
 	probeTag            // it is time to find the nearest nodes
 	delayedTag          // the delay after an error has elapsed
 	reconnectTag        // it is time to reconnect to the node in Message.From
+	notifiedTag         // Config.NotificationDelay has elapsed
 )
 
 // handshake stands for the first exchange on a new connection.
@@ -36,8 +37,8 @@ type refreshUser interface {
 	recordBlocked(now, since sim.Time, m *wire.Message)
 	// dropIfAbandoned frees commands that are no longer needed, and reports whether it did.
 	dropIfAbandoned(head sim.Ref) bool
-	// slotMapLoaded reports that a process has a new slot map, given the addresses in the previous one.
-	slotMapLoaded(now sim.Time, process uint16, before wire.Addresses)
+	// slotMapLoaded reports that a process has a new slot map, given the previous one.
+	slotMapLoaded(now sim.Time, process uint16, before slotMap)
 	// handleReconnect handles a timer or reply with reconnectTag.
 	handleReconnect(now sim.Time, m wire.Message)
 }
@@ -73,11 +74,13 @@ type refresher struct {
 // A refreshState is the state of one process's slot map refresh.
 type refreshState struct {
 	running   bool
-	scheduled bool     // a delayedTag timer is pending
+	scheduled bool     // a delayedTag or notifiedTag timer is pending
 	lastQuery sim.Time // when the latest query was sent, not counting probes
 	dropUntil sim.Time // with Config.RefreshDropsEarly, when errors can trigger a refresh again
 	queries   uint64   // number of queries sent so far
 	errors    [wire.NumStatuses]int
+
+	notifiedAt sim.Time // when a Sentinel last announced a failover
 
 	sources sourceList
 	round   queryRound
@@ -214,6 +217,8 @@ func (r *refresher) handleTimer(now sim.Time, m *wire.Message) {
 	switch s := &r.states[m.Process]; m.Part {
 	case probeTag:
 		r.probe(now, m.Process)
+	case notifiedTag:
+		r.handleNotified(now, m.Process)
 	case delayedTag:
 		s.scheduled = false
 		if !s.running && (r.cfg.RefreshDropsEarly || now >= s.lastQuery.Add(r.cfg.RefreshMinInterval)) {
@@ -229,20 +234,6 @@ func (r *refresher) handleTimer(now sim.Time, m *wire.Message) {
 			next = now.Add(r.cfg.RefreshInterval)
 		}
 		r.setTimer(next, *m)
-	}
-}
-
-// handlePush handles a Sentinel's +switch-master, or a node closing its
-// connections. A process that does not subscribe to the Sentinels notices only
-// when its own primary disconnects.
-func (r *refresher) handlePush(now sim.Time, m *wire.Message) {
-	primary := sim.ActorID(r.router.maps[m.Process].table[0])
-	switch {
-	case !r.cfg.SubscribeToSentinels && m.From != primary:
-	case m.Status != wire.OK:
-		r.noteError(now, m.Process, wire.ConnectionError, m.From, 0)
-	default:
-		r.install(now, m.Process, r.slotMapFrom(m.From))
 	}
 }
 
@@ -471,7 +462,7 @@ func (r *refresher) handleReply(now sim.Time, m *wire.Message) {
 		if overlap := reply.overlap(r.router.maps[m.Process].roles); s.best.table == nil || overlap > s.bestOverlap {
 			s.best, s.bestOverlap = reply, overlap
 		}
-	case !r.views.InSync(m.From):
+	case r.cfg.CheckReplicas && !r.views.InSync(m.From):
 		s.unsynced = append(s.unsynced, m.From)
 	}
 	if m.Conn != privateConn {
@@ -511,7 +502,11 @@ func (r *refresher) endRound(now sim.Time, process uint16) {
 		} else if r.cfg.SeedNodes != SeedsByName || !r.queryNextSeed(now, process) {
 			r.stop(now, process)
 		}
-	case r.cfg.CheckReplicas && !s.checkingReplicas && len(s.best.replicaList) > 0:
+	case r.isHeldUp(now, s):
+		s.checkingReplicas, s.best, s.unsynced = false, slotMap{}, s.unsynced[:0]
+		r.stop(now, process)
+		r.refreshAfterDelay(now, process)
+	case (r.cfg.CheckReplicas || r.connectsToReplicas()) && !s.checkingReplicas && len(s.best.replicaList) > 0:
 		s.checkingReplicas = true
 		r.startRound(now, process, len(s.best.replicaList))
 		for _, node := range s.best.replicaList {
@@ -527,7 +522,7 @@ func (r *refresher) endRound(now sim.Time, process uint16) {
 
 // install replaces a process's slot map.
 func (r *refresher) install(now sim.Time, process uint16, m slotMap) {
-	before := r.router.maps[process].addresses
+	before := r.router.maps[process]
 	r.router.maps[process] = m
 	r.user.slotMapLoaded(now, process, before)
 	if r.router.probes != nil {

@@ -225,7 +225,7 @@ func (k call) suspend(index uint16, ref sim.Ref, m *wire.Message) *part {
 func (c *Client) retry(now sim.Time, ref sim.Ref, m *wire.Message) {
 	k := c.calls.get(m.Handle)
 	switch p := &k.parts()[m.Part]; {
-	case !k.live:
+	case !k.live || m.Hops != p.hops: // leavePrimary replaces timers
 		c.sched.Free(ref)
 		c.calls.unref(k)
 	case p.redirecting:
@@ -241,10 +241,11 @@ func (c *Client) retry(now sim.Time, ref sim.Ref, m *wire.Message) {
 }
 
 // resend sends a suspended part again. It is routed by the current slot map,
-// unless it was queued for a particular node's connection.
+// unless it was queued for a particular node's connection, or Config.RetrySameNode applies.
 func (c *Client) resend(now sim.Time, k call, index uint16, ref sim.Ref, m *wire.Message) {
 	p := &k.parts()[index]
-	if !p.reconnecting {
+	staysOnNode := p.reconnecting && !c.followsPrimary() || c.cfg.RetrySameNode && c.shape.Sentinels > 0
+	if !staysOnNode {
 		c.route(k, p)
 	}
 	c.newAttempt(k, index, ref, m)

@@ -28,7 +28,7 @@ func (c *Client) start(now sim.Time, op *operation) {
 	}
 	k := c.calls.add(now, op)
 	k.op.gather = gather
-	if c.cfg.Deadline > 0 && !op.gen.blocks(op.ID) {
+	if c.cfg.Deadline > 0 && !c.isExempt(op.gen, op.ID) {
 		c.startDeadline(now, k)
 	}
 	if gather != 0 {

@@ -103,12 +103,17 @@ func (q *timerQueue) fire(now sim.Time, owner timerOwner) sim.Time {
 
 // startTimeout restarts the timeout for k's commands in flight.
 func (c *Client) startTimeout(now sim.Time, k call) {
-	if k.gen().blocks(k.op.ID) {
-		k.gen().consumers.startTimeout(now, k, c.cfg.replyTimeout())
+	if c.isExempt(k.gen(), k.op.ID) {
+		k.gen().consumers.startTimeout(now, k, &c.cfg)
 		return
 	}
 	k.timeoutAt = now.Add(c.cfg.replyTimeout())
 	c.timers.addTimeout(timer{at: k.timeoutAt, call: k.id})
+}
+
+// isExempt reports whether an operation is a blocking command to which the usual time limits do not apply.
+func (c *Client) isExempt(g *generator, id wire.OpID) bool {
+	return g.blocks(id) && c.cfg.BlockingCommands != BlockingLimited
 }
 
 // startDeadline restarts the time that k has for all its attempts.
@@ -142,8 +147,10 @@ func (c *Client) handleTimeout(now sim.Time, k call) {
 	// If the deadline cuts an attempt short, the node was not given the full timeout and is
 	// not considered failed.
 	cutShort := now < k.timeoutAt && 0 < c.cfg.Timeout && c.cfg.Timeout < c.cfg.Deadline
+	// A deadline leaves a shared connection open, so a client of Sentinel has no reason to ask for the primary.
+	staysConnected := now < k.timeoutAt && c.cfg.Pipelined && c.shape.Sentinels > 0
 	for i := range k.parts() {
-		if p := &k.parts()[i]; p.inFlight && !cutShort {
+		if p := &k.parts()[i]; p.inFlight && !cutShort && !staysConnected {
 			c.refresher.noteError(now, k.op.process, wire.Timeout, k.pipelines()[p.pipeline].node, p.retries)
 		}
 	}

@@ -52,8 +52,7 @@ func (c RefreshTriggers) always(errs ...wire.Status) RefreshTriggers {
 	return c
 }
 
-// refreshTriggers returns the triggers in effect. A Sentinel client also asks for
-// the primary's address whenever it has to reconnect.
+// refreshTriggers returns the triggers in effect.
 func (c *Config) refreshTriggers(hasSentinels bool) RefreshTriggers {
 	triggers := slices.Clone(c.RefreshOn)
 	if triggers == nil {
@@ -69,7 +68,7 @@ func (c *Config) refreshTriggers(hasSentinels bool) RefreshTriggers {
 		}
 	}
 	if hasSentinels {
-		triggers = triggers.always(wire.ConnectionError, wire.Timeout, wire.ClusterDown, wire.ReadOnly)
+		return c.sentinelTriggers(triggers)
 	}
 	return triggers
 }

@@ -3,10 +3,12 @@ package collect
 import (
 	"math"
 	"slices"
+	"time"
 
 	"hotslot/sim/clientstats"
 	"hotslot/sim/cluster"
 	"hotslot/sim/queue"
+	"hotslot/sim/wire"
 )
 
 // A consumerStats holds the measurements of one workload's consumers and of their queues.
@@ -154,6 +156,8 @@ type Consumers struct {
 	Busy         float64 // share of time spent processing jobs
 	Growing      float64 // jobs at the end of the run, if their number keeps growing
 	Dropped      uint64  // jobs that were trimmed or deleted unread
+	BlockTimeout time.Duration
+	Timeouts     uint64 // requests that failed with a timeout
 }
 
 // Consumers returns an entry for each workload that has consumers.
@@ -166,6 +170,9 @@ func (r *Run) Consumers() (all []Consumers) {
 			Dropped:  c.backlog.Dropped,
 			Taken:    float64(c.backlog.Taken) / MeasuredSeconds(r.cl),
 			Added:    float64(c.backlog.Added) / MeasuredSeconds(r.cl),
+
+			BlockTimeout: c.group.BlockTimeout,
+			Timeouts:     uint64(c.recorder.Measured.Failed[wire.Timeout]),
 		})
 	}
 	return all

@@ -289,7 +289,7 @@ var (
 		Title:    "timeouts on a running node",
 		Area:     result.Clients,
 		Fallback: true,
-		Doc:      "replies miss the timeout although no resource is saturated",
+		Doc:      "replies or blocking commands exceed the timeout although no resource is saturated",
 		Failures: []checker.Cause{checker.ServerSlow},
 	}, detectShortTimeout)
 
@@ -309,6 +309,15 @@ func (p *pass) replyLimit() (time.Duration, patch.Path) {
 func detectShortTimeout(p *pass) {
 	latency := p.s.Latency.P90
 	limit, path := p.replyLimit()
+	for _, c := range p.Consumers() {
+		if c.Timeouts > 0 && p.tally(checker.ServerSlow).Failed > 0 && p.cl.Config.Client.CutsShort(c.BlockTimeout) {
+			p.report(result.Degraded, consumerRefs(c), "the consumers of %s get %s while they wait for jobs",
+				c.Workload, count("timeouts", c.Timeouts, "timeout")).
+				setting(true, path, "clients give up on a blocking command after %s (%s), before its block_timeout",
+					limit, path).delay = 1 - p.delay.explained
+			return
+		}
+	}
 	usuallySlow := latency >= micros(limit)/4 || p.s.Throughput.Mean == 0 && p.s.Accounting.Fault == nil
 	// The timeout is to blame only if ordinary replies come near it. Otherwise it just ends a wait for something else.
 	hasOtherCause := max(p.delay.explained, p.delay.located) >= significant

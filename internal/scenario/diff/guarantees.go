@@ -78,7 +78,7 @@ func (v sides) caveats(chosen patch.Patch) (all result.Caveats) {
 	for _, price := range v.prices(chosen) {
 		all, everywhere = all.With(price.Caveat), append(everywhere, price.GivesUp)
 	}
-	all = all.With(v.lessForApplication(chosen)...).With(v.lostFailover(), v.olderValues())
+	all = all.With(v.lessForApplication(chosen)...).With(v.lostFailover(), v.olderValues(), v.shortTimeout())
 	all = all.With(v.fewerAcks(chosen)...)
 	for _, without := range withoutGuarantee {
 		g := without.Guarantee
@@ -138,6 +138,19 @@ func (v sides) lostFailover() result.Caveat {
 	for i := range v.after.Cluster.Primaries {
 		if is.Of(i) == 0 && was.Of(min(i, v.before.Cluster.Primaries-1)) > 0 {
 			return priced(result.DataRisk, fmt.Sprintf("no replica for primary %d, so no failover", i)).Caveat
+		}
+	}
+	return result.Caveat{}
+}
+
+// shortTimeout returns a caveat if a new time limit of the client ends the blocking command of some consumers. A run
+// shows that only if their queue happens to be empty.
+func (v sides) shortTimeout() result.Caveat {
+	was, is := &v.before.Client, &v.after.Client
+	isNew := was.Timeout != is.Timeout || was.Deadline != is.Deadline
+	for _, w := range v.after.Workloads {
+		if isNew && w.ConsumerProtocol() != nil && is.CutsShort(w.BlockTimeout) {
+			return lastResort("the consumers of " + w.Name + " time out whenever their queue is empty").Caveat
 		}
 	}
 	return result.Caveat{}
