@@ -380,6 +380,25 @@ func TestAcceptedTrafficGetsFailureTests(t *testing.T) {
 	contains(t, "the report", out, "the loss of a primary cannot be compared")
 }
 
+// The line for a table would also accept whatever the postponed tests find.
+func TestPostponedTestsAreNotAcceptedInAdvance(t *testing.T) {
+	tier.Slow(t)
+	const base = `duration = "1s"
+warmup = "0s"
+cluster = { primaries = 3, replicas = 1, node_timeout = "2s" }
+client = { timeout = "500ms", refresh_interval = "1s" }
+workload.app = { kind = "keys", keys = "k:%d", count = 1000, rate = "500/s", mix = { get = 0.5, set = 0.5 } }
+`
+	dir := t.TempDir()
+	before := write(t, dir, "base.toml", base) + " "
+	changed := edited(base, "get = 0.5, set = 0.5 }", "get = 0.48, set = 0.5, scan = 0.02 }, wait_replicas = 1")
+	lines := acceptLines(wantChanges(t, result.StatusFailed, before+write(t, dir, "changed.toml", changed)))
+	c := wantChanges(t, result.StatusFailed, before+write(t, dir, "accepted.toml", lines+changed))
+	if r := recoveryFrom(t, c, result.PrimaryLoss); !r.Fails {
+		t.Errorf("with the lines\n%sgot %+v, want a lost recovery", lines, r)
+	}
+}
+
 // No line accepts a limit that is left undecided, so the report must say what else it takes.
 func TestUndecidedDefaultIsExplained(t *testing.T) {
 	tier.Slow(t)

@@ -44,8 +44,8 @@ func decide(c *result.Changes) {
 		a := linesOf(c).approval(group[0])
 		a.IsWarning = !slices.ContainsFunc(group, func(ch change) bool { return !ch.isWarning })
 		isExplained := !slices.ContainsFunc(group, func(ch change) bool {
-			// Besides harmful traffic, another cause may have effects that the skipped tests have yet to show.
-			return ch.causes == nil || c.FailuresSkipped && len(ch.causes) > 1
+			// A cause may have effects that the skipped tests have yet to show, and its line would accept those too.
+			return ch.causes == nil || c.FailuresSkipped
 		})
 		if a.State == result.ApprovalMissing && isExplained && (!a.IsWarning || c.WarningsFail) {
 			effects = append(effects, group[0])
