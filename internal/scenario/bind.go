@@ -35,9 +35,8 @@ type binder struct {
 	random []*value                 // distributions found in settings that take a single duration per run
 	drawn  map[*value]time.Duration // durations to substitute for those distributions; if nil, means are used
 
-	applications  []*Application // see expandApplications
-	statesLatency bool           // see loader.statesLatency
-	deployment    string         // see profileDeployment
+	applications []*Application // see expandApplications
+	deployment   string         // see profileDeployment
 }
 
 // shared holds what the binders of all strategies have in common.
@@ -438,7 +437,7 @@ func (b *binder) network(v *value, c *network.Config) {
 }
 
 // expandZoneLatencies builds the zone-to-zone latency matrix, unless the scenario states it, once the number of zones
-// is known. A single network.latency applies between zones too, unless it is only an estimate.
+// is known. A single network.latency is that within a zone: it is all that one client can measure.
 func (b *binder) expandZoneLatencies(tree *value, s *Settings) {
 	within := s.Network.Latency
 	var between sim.Distribution
@@ -449,8 +448,6 @@ func (b *binder) expandZoneLatencies(tree *value, s *Settings) {
 		between = stated[0][1]
 	case s.Cluster.Zones <= 1:
 		return
-	case b.statesLatency:
-		between = within
 	default:
 		between, s.AssumesZoneLatency = network.AssumeBetweenZones(within), true
 	}

@@ -74,8 +74,7 @@ func (b *binder) randomDurations(tree *value) *randomDurations {
 		r.all = append(r.all, randomDuration{paths[v], d})
 	}
 	r.read = func(pick picker) (Settings, Errors) {
-		again := binder{shared: b.shared, applications: b.applications, statesLatency: b.statesLatency,
-			drawn: map[*value]time.Duration{}}
+		again := binder{shared: b.shared, applications: b.applications, drawn: map[*value]time.Duration{}}
 		for i, v := range b.random {
 			again.drawn[v] = pick(i, r.all[i])
 		}

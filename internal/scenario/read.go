@@ -452,7 +452,6 @@ func (l *loader) strategy(s Strategy, base, table, tree *value) Errors {
 	expanded := dropResets(own.expandApplications(tree))
 	tree = dropResets(tree)
 	l.scenario.trees[name] = expanded
-	own.statesLatency = l.statesLatency(name)
 	changes, replaced := appliedChanges(table, tree, ""), map[string]any{}
 	for _, old := range appliedChanges(base, base, "") {
 		if changes.Get(old.Path) != nil {

@@ -114,15 +114,6 @@ func (s *Scenario) Written(strategy string, setting patch.Path) (Written, bool) 
 	return w, true
 }
 
-// statesLatency reports whether the named strategy has a network.latency that the user vouches for. A guess, such as
-// that of an import, and the measurement of a calibration's one client say nothing about other zones.
-func (l *loader) statesLatency(strategy string) bool {
-	w, ok := l.scenario.Written(strategy, "network.latency")
-	calibration := l.scenario.Calibration.Path
-	isCalibrated := calibration != "" && l.scenario.trees[strategy].at("network.latency").file == calibration
-	return ok && w.Basis != result.Guessed && !isCalibrated
-}
-
 // Stated returns every setting of the named strategy that is not left at its default. The settings of an application
 // appear as those of its workloads.
 func (s *Scenario) Stated(strategy string) patch.Patch { return s.trees[strategy].leaves() }
