@@ -2,6 +2,7 @@ package proxy
 
 import (
 	"math"
+	"slices"
 
 	"hotslot/sim"
 	"hotslot/sim/client"
@@ -17,12 +18,12 @@ type Config struct {
 	// A worker spends half of this CPU time receiving a request, and the other half
 	// handling a node's reply. The second half is charged once for each command sent.
 	CPUPerRequest sim.Distribution `toml:"cpu_per_request" default:"45us" range:"0s to 1h" about:"worker CPU time for a request that maps to a single command; can be a distribution"`
-	Latency       sim.Distribution `toml:"latency" default:"100us" range:"0s to 1h" about:"one-way latency between the applications and the pods; can be a distribution; with zones, it defaults to their latencies"`
+	Latency       sim.Distribution `toml:"latency" default:"100us" range:"0s to 1h" about:"one-way latency between the applications and the pods; can be a distribution; between zones, it defaults to their latency"`
 	Assign        Assign           `toml:"assign" default:"even" choices:"even, uneven" about:"how connections are assigned to workers: round-robin (even) or at random (uneven)"`
 	Bandwidth     int64            `toml:"bandwidth" takes:"hardware" unit:"bytes/s" about:"bandwidth between each pod and the applications; 0 means no limit"`
 	client.Config
 
-	UsesZoneLatency bool // the network's latencies within and between zones replace Latency
+	UsesZoneLatency bool // between zones, the network's latencies replace Latency
 }
 
 // Assign selects how a pod distributes new connections among its workers.
@@ -47,6 +48,20 @@ func (c *Config) ClientConfig(apps *client.Config) client.Config {
 		cfg.Zones = append(cfg.Zones, c.zoneOf(process/c.Workers, apps))
 	}
 	return cfg
+}
+
+// zoneLatencies returns the latency of the hop to a pod by the zones of its ends, given that of the network. It is
+// Latency within a zone, and no less between zones.
+func (c *Config) zoneLatencies(network [][]sim.Distribution) (hop [][]sim.Distribution) {
+	for from, row := range network {
+		hop = append(hop, slices.Clone(row))
+		for to, latency := range row {
+			if to == from || latency.Mean() < c.Latency.Mean() {
+				hop[from][to] = c.Latency
+			}
+		}
+	}
+	return hop
 }
 
 // zoneOf returns the availability zone of a pod.

@@ -74,7 +74,7 @@ func New(sched *sim.Scheduler[wire.Message], c Config, apps client.Config, links
 		workerDraws: sim.NewStream(seed, "proxy/worker")}
 	hop := network.Config{Latency: c.Latency, NodeBandwidth: c.Bandwidth, ClientBandwidth: links.ClientBandwidth}
 	if c.UsesZoneLatency {
-		hop.ZoneLatency = links.ZoneLatency
+		hop.ZoneLatency = c.zoneLatencies(links.ZoneLatency)
 	}
 	p.net = network.New(sched, hop, sim.NewStream(seed, "proxy/hop").At(0), c.Pods, apps.Processes)
 	p.placeHosts(&apps)
