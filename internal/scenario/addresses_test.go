@@ -30,3 +30,15 @@ event.e = { at = "1s", do = "crash-client", node = "all" }`), Options{})
 		t.Errorf("got %v, want an error that suggests clients", err)
 	}
 }
+
+func TestClientsMustBeInTheirZone(t *testing.T) {
+	const base = `cluster.zones = 3
+workload.w = { kind = "keys", keys = "k:%d", rate = "10/s" }
+event.e = { at = "1s", do = "crash-client", node = "clients in zone 1" }
+`
+	for more, isValid := range map[string]bool{"": true, "client.zones = [0]": false, "client.processes = 1": false} {
+		if _, err := Parse("s.toml", []byte(base+more), Options{}); (err == nil) != isValid {
+			t.Errorf("with %q, got the error %v", more, err)
+		}
+	}
+}

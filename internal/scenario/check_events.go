@@ -102,6 +102,11 @@ func (b *binder) checkAction(t *value, s *Settings, e *fault.Event) {
 		`this action cannot target a client. Use "crash-client", "partition" or "degrade-link"`)
 	b.failIf(e.Do == fault.DoCrashClient && nodes, t.at("node"),
 		`this action cannot target a node. Set node = "clients", "client 0" or "proxy 0"`)
+	isEmptyZone := func(p fault.Selector) bool {
+		return p.Kind == fault.AtClients && p.I >= 0 && !slices.Contains(processZones(new(s.AllClients())), p.I)
+	}
+	b.failIf(e.Do == fault.DoCrashClient && slices.ContainsFunc(e.Nodes, isEmptyZone), t.at("node"),
+		"no client process runs in that zone. Add the zone to client.zones, or add processes")
 	b.failIf(clients && cuts && s.Proxy.Pods > 0, do,
 		`applications connect to the proxies, not to the nodes. Target a proxy instead, such as node = "proxy 0"`)
 	b.failIf(cuts && len(e.Others) > 0 && !nodes, do,
