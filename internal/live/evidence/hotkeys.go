@@ -93,6 +93,9 @@ func isSlowLog(w []string) bool {
 // microseconds. Nothing in the reply tells them apart.
 var sizeLogName = regexp.MustCompile(`(?i)large[-_]re(ply|quest)`)
 
+// slowLogName matches SLOWLOG, and the type of COMMANDLOG that has times.
+var slowLogName = regexp.MustCompile(`(?i)slow[-_ ]?log|commandlog.*\bslow\b`)
+
 // SlowCalls summarizes the SLOWLOG entries of one command.
 type SlowCalls struct {
 	Count       int     // number of entries

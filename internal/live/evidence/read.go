@@ -108,7 +108,8 @@ type position struct {
 	file    string
 	line    int
 	address string // node address from the preceding prompt, heading or command line; "" if there is none
-	// inSizeLog reports whether that line or a later comment names a log of sizes; see [sizeLogName].
+	// inSizeLog reports whether the last heading, prompt or comment to name a log names one of sizes;
+	// see [sizeLogName].
 	inSizeLog bool
 }
 
@@ -244,6 +245,11 @@ func (r *reader) handleLine(line []byte) {
 	}
 }
 
+// namesSizeLog reports whether a heading, a prompt or a comment leaves the reader in a log of sizes.
+func (r *reader) namesSizeLog(line []byte) bool {
+	return sizeLogName.Match(line) || r.inSizeLog && !slowLogName.Match(line)
+}
+
 // handleText handles a line that is not inside a JSON document.
 func (r *reader) handleText(line []byte) {
 	trimmed := bytes.TrimSpace(line)
@@ -251,6 +257,7 @@ func (r *reader) handleText(line []byte) {
 	isLimit := r.parseCPULimit(string(trimmed))
 	node, separates := r.parseSeparator(trimmed)
 	r.empty = r.empty && (len(trimmed) == 0 || separates)
+	changesLog := bytes.HasPrefix(trimmed, []byte("#")) && r.namesSizeLog(trimmed) != r.inSizeLog
 	switch {
 	case isLimit:
 		r.recognized = true
@@ -261,14 +268,14 @@ func (r *reader) handleText(line []byte) {
 	case separates:
 		r.endSection()
 		r.address, r.recording, r.scrape = node, nil, (textScrape{})
-		r.inSizeLog = sizeLogName.Match(trimmed)
+		r.inSizeLog = r.namesSizeLog(trimmed)
 		if hasInfoField(trimmed) {
 			// the line breaks were lost
 			r.handleRecord(trimmed)
 		}
-	case bytes.HasPrefix(trimmed, []byte("#")) && sizeLogName.Match(trimmed):
+	case changesLog:
 		r.endSection()
-		r.inSizeLog = true
+		r.inSizeLog = r.namesSizeLog(trimmed)
 	case codeFence.Match(trimmed):
 		r.endSection()
 	default:

@@ -89,6 +89,9 @@ func TestCommandLogOfSizes(t *testing.T) {
 		{"large-reply.txt", "=== 10.0.0.1:6379 ===\n" + entry, 0},
 		{"a.txt", "# Stats\nkeyspace_hits:1\n# COMMANDLOG GET 10 large-reply\n" + entry, 0},
 		{"a.txt", "127.0.0.1:6379> SLOWLOG GET\n" + entry + "# large-reply\n" + entry, 1},
+		{"a.txt", "# large-reply\n" + entry + "# SLOWLOG GET\n" + entry, 1},
+		{"a.txt", "# large-reply\n=== 10.0.0.1:6379 ===\n" + entry, 0},
+		{"a.txt", "# large-reply\n# taken while the site was slow\n" + entry, 0},
 		{"a.txt", "127.0.0.1:6379> COMMANDLOG GET 10 slow\n" + entry, 1},
 		{"a.txt", "cache:6379> COMMANDLOG GET 10 large-reply\n" + entry + "cache:6379> SLOWLOG GET\n" + entry, 1},
 	} {
