@@ -173,7 +173,7 @@ var Adjustables = []Adjustable{
 		Higher: tradeOff("a read can miss a recent write")},
 	{Path: "client.check_replicas"},
 	{Path: "client.stateless", Values: onlyOff},
-	{Path: "client.subscribe_to_sentinels", Lower: caveat("clients may never leave a primary that hangs")},
+	{Path: "client.subscribe_to_sentinels", Lower: lastResort("clients may never leave a primary that hangs")},
 	{Path: "client.blocking_commands", Values: []any{"extended"}, IsQuirk: true},
 	{Path: "client.blocking_margin", IsQuirk: true},
 	{Path: "client.notification_delay", IsQuirk: true},
