@@ -66,9 +66,9 @@ linters:
         leaves:
           files: ["**/result/*.go", "**/scenarios/*.go", "!$test"]
           list-mode: lax
-          allow: [hotslot/internal/metric, hotslot/internal/patch]
+          allow: [hotslot/internal/metric, hotslot/internal/patch, hotslot/internal/resource]
           deny:
-            - { pkg: hotslot, desc: results and scenario files depend only on metrics and patches }
+            - { pkg: hotslot, desc: "results and scenario files depend only on metrics, patches and resources" }
         reports:
           files: ["**/reports/**", "!$test"]
           list-mode: lax

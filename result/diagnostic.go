@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"hotslot/internal/patch"
+	"hotslot/internal/resource"
 )
 
 // A Diagnostic is one thing that a diagnostic rule found in a strategy's runs: the cause of a
@@ -17,6 +18,10 @@ type Diagnostic struct {
 	Principle string   `json:"principle,omitzero"` // explains this kind of problem to newcomers, in full sentences
 	Area      Area     `json:"area,omitzero"`      // the part of the system that the rule is about
 	Severity  Severity `json:"severity"`
+
+	// Strains holds what the problem uses up, the main resource first. If the cause is unknown, it says where the harm
+	// was measured.
+	Strains []resource.Kind `json:"strains,omitempty"`
 
 	// Weight orders the diagnostics of one severity, and ranges from 0 to 1. It is the share of
 	// all operations that fail or remain unserved because of the diagnostic or, if they are only

@@ -219,7 +219,7 @@ func (p *pass) report(severity result.Severity, subjects []result.Ref, format st
 	f := &finding{
 		rule: r,
 		Diagnostic: result.Diagnostic{Rule: r.Name, Title: r.Title, Area: r.Area, Principle: r.Principle,
-			Severity: severity, Seeds: 1, Subjects: subjects, Draft: say(format, args...)},
+			Strains: rule.Strains(r.Name), Severity: severity, Seeds: 1, Subjects: subjects, Draft: say(format, args...)},
 	}
 	p.found = append(p.found, f)
 	return f
