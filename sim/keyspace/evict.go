@@ -22,16 +22,20 @@ type Deletion struct {
 // deleteInternal deletes an expired or evicted key. The deletion starts at the given time
 // and takes the given CPU time plus the time needed to free the value, which depends on the
 // lazyfree-lazy-* setting for that kind of deletion.
-func (db *DB) deleteInternal(from sim.Time, work time.Duration, key wire.Key, lazy *bool) Deletion {
+func (db *DB) deleteInternal(from sim.Time, work time.Duration, key wire.Key, why wire.MissCause) Deletion {
 	d := Deletion{Key: key}
 	if db.Elements != nil {
+		lazy := db.Memory.LazyExpire
+		if why == wire.KeyEvicted {
+			lazy = db.Memory.LazyEviction
+		}
 		work += db.FreeCost(key, db.Lazy(lazy))
 		if db.IsList(key) {
 			d.Elements = db.Elements[key]
 		}
 	}
 	d.At, d.Duration = from.Add(work), work
-	d.Change = db.Delete(key)
+	d.Change = db.deleteFor(key, why)
 	return d
 }
 
@@ -71,7 +75,7 @@ func (db *DB) PerformEvictions(at sim.Time, bytes int64) (deleted []Deletion, un
 		if !ok {
 			return db.deleted, at, true
 		}
-		d := db.deleteInternal(at, work+db.Costs.Evict, key, db.Memory.LazyEviction)
+		d := db.deleteInternal(at, work+db.Costs.Evict, key, wire.KeyEvicted)
 		db.deleted, at = append(db.deleted, d), d.At
 		if len(db.deleted)%checkInterval == 0 && at > limit {
 			u.evicting = true

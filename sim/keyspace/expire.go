@@ -126,7 +126,7 @@ func (db *DB) DeleteExpired(at sim.Time, key wire.Key) (d Deletion, ok bool) {
 	if !db.KeyIsExpired(at, key) {
 		return d, false
 	}
-	d = db.deleteInternal(at, 0, key, db.Memory.LazyExpire)
+	d = db.deleteInternal(at, 0, key, wire.KeyExpired)
 	db.Expires.Set(key, 0)
 	return d, true
 }
@@ -206,7 +206,7 @@ func (db *DB) expireBatch(at sim.Time, view *slots.Table, owner slots.Owner) (un
 		sampled++
 		at = at.Add(db.Costs.EvictSample)
 		if expires.At[key] <= at {
-			d := db.deleteInternal(at, db.Costs.Expire, key, db.Memory.LazyExpire)
+			d := db.deleteInternal(at, db.Costs.Expire, key, wire.KeyExpired)
 			db.deleted, at = append(db.deleted, d), d.At
 			expires.Set(key, 0)
 			expired++

@@ -41,7 +41,7 @@ func (db *DB) FlushCost() (keys int64, cost time.Duration) {
 func (db *DB) Flush(primary bool) {
 	db.eachKey(func(key wire.Key) {
 		if primary {
-			db.Delete(key)
+			db.deleteFor(key, wire.KeyFlushed)
 		} else {
 			db.Put(key, false)
 		}

@@ -25,6 +25,7 @@ type Index struct {
 	gone                sim.Bitset[wire.Key] // see Gone
 	changed             sim.Bitset[wire.Key] // keys that are absent or were ever added to or removed from any KeySet
 	slotsWithAbsentKeys []slots.Slot         // slots in which some keys do not exist initially
+	removals            []wire.MissCause     // see WhyGone; nil if no key was removed
 	losses              []LossCause          // cause of loss for each key; nil if none were lost
 	moved               slots.Set            // see Moved
 }
@@ -102,6 +103,23 @@ func (x *Index) WasAbsent(key wire.Key) bool { return x.absent.Has(key) }
 // Gone reports whether key is legitimately absent from the cluster: it was never written,
 // or it was deleted, expired or evicted.
 func (x *Index) Gone(key wire.Key) bool { return x.gone.Has(key) }
+
+// WhyGone returns the reason for the absence of a key that is [Index.Gone].
+func (x *Index) WhyGone(key wire.Key) wire.MissCause {
+	if x.removals == nil {
+		return wire.KeyNeverWritten
+	}
+	return x.removals[key]
+}
+
+// markGone records that key has left the cluster for the given reason.
+func (x *Index) markGone(key wire.Key, why wire.MissCause) {
+	if x.removals == nil {
+		x.removals = make([]wire.MissCause, len(x.slot))
+	}
+	x.gone.Put(key, true)
+	x.removals[key] = why
+}
 
 // KeysIn returns the keys that hash to slot, ordered by number unless [Index.Scatter] was
 // called. The caller must not modify the result.

@@ -258,7 +258,7 @@ func fillRemainder(nodes []*DB, view *slots.Table, rest []wire.Key) {
 			for _, c := range copies[id] {
 				c.Put(key, false)
 			}
-			k.Index.gone.Put(key, true)
+			k.Index.markGone(key, wire.KeyEvicted)
 		}
 	}
 }

@@ -74,9 +74,11 @@ func (db *DB) Write(at sim.Time, command wire.Command, slot slots.Slot, key wire
 	return Unchanged
 }
 
-// Delete deletes key on a primary because of a client command, expiry or eviction
-// (dbDelete).
-func (db *DB) Delete(key wire.Key) Change {
+// Delete deletes key on a primary because of a client command.
+func (db *DB) Delete(key wire.Key) Change { return db.deleteFor(key, wire.KeyDeleted) }
+
+// deleteFor deletes key on a primary for the given reason (dbDelete).
+func (db *DB) deleteFor(key wire.Key, why wire.MissCause) Change {
 	db.untrack(key)
 	if db.Resizes(key) {
 		db.resize(key, 0, 0)
@@ -84,7 +86,7 @@ func (db *DB) Delete(key wire.Key) Change {
 	if db.Index == nil {
 		return Unchanged
 	}
-	db.Index.gone.Put(key, true)
+	db.Index.markGone(key, why)
 	return db.Put(key, false)
 }
 

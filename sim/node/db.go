@@ -193,15 +193,29 @@ func (db *database) lookupKeyRead(at sim.Time, op wire.OpID, k wire.KeyRef, obse
 	p := db.proc
 	found, expired := db.keys.LookupKey(at, k.Slot, k.Key)
 	switch {
+	case expired:
+		p.usage.RecordMiss(at, op, wire.KeyExpired)
+		db.expireIfNeeded(at, k.Key) // The deletion is not charged.
 	case !found:
-		p.usage.RecordMiss(at, op)
-		if expired {
-			db.expireIfNeeded(at, k.Key) // The deletion is not charged.
-		}
+		p.usage.RecordMiss(at, op, db.whyMissing(k))
 	case observe:
 		p.env.Observer.Read(at, p.id, op, k.Key)
 	}
 	return found
+}
+
+// whyMissing returns the reason why the node does not hold k.
+func (db *database) whyMissing(k wire.KeyRef) wire.MissCause {
+	x, isReplica := db.keys.Index, !db.repl.Primary
+	switch loss := x.Loss(k.Key); {
+	case x.Gone(k.Key):
+		return x.WhyGone(k.Key)
+	case isReplica && db.proc.env.payloads[db.repl.Link.Primary].keys.Has(k.Slot, k.Key):
+		return wire.KeyNotReplicated
+	case isReplica && (loss == keyspace.Migrated || loss == keyspace.Dropped):
+		return wire.KeyMoved
+	}
+	return wire.KeyLost
 }
 
 // Keys returns the keys of m. The result is valid until db is used again.
@@ -225,7 +239,7 @@ func (db *database) Write(at sim.Time, m *wire.Message) bool {
 	}
 	if db.isEmptyPop(at, m) {
 		m.Flags |= wire.FlagNil
-		db.proc.usage.RecordMiss(at, m.ID)
+		db.proc.usage.RecordMiss(at, m.ID, wire.KeyDeleted)
 		return false
 	}
 	if m.Command == wire.RESTORE {

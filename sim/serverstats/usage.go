@@ -53,6 +53,8 @@ type Counters struct {
 	Lookups [wire.MaxWorkloads]uint64   // keys that were read, by the workload number in the operation's ID
 	Misses  uint64                      // lookups of missing keys (keyspace_misses)
 
+	MissesByCause [wire.NumMissCauses]uint64
+
 	Expirations     CallUsage // one call per expired key
 	Evictions       CallUsage // one call per evicted key
 	EvictedElements uint64    // elements of evicted lists
@@ -215,10 +217,11 @@ func (u *Usage) RecordRejection(at sim.Time, status wire.Status) {
 }
 
 // RecordMiss counts a lookup of a missing key by the given operation.
-func (u *Usage) RecordMiss(at sim.Time, op wire.OpID) {
+func (u *Usage) RecordMiss(at sim.Time, op wire.OpID, why wire.MissCause) {
 	u.Total.Misses++
 	for c := range u.Windows.At(at) {
 		c.Misses++
+		c.MissesByCause[why]++
 	}
 	if u.meter.Measuring(at) {
 		if s := &u.sampler; s.current && s.samples[len(s.samples)-1].OneKey {
