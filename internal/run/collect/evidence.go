@@ -4,7 +4,9 @@ import (
 	"slices"
 
 	"hotslot/result"
+	"hotslot/sim"
 	"hotslot/sim/cluster"
+	"hotslot/sim/keyspace"
 	"hotslot/sim/serverstats"
 	"hotslot/sim/slots"
 	"hotslot/sim/wire"
@@ -47,6 +49,18 @@ func (r *Run) MissRatio() float64 {
 	}), sum(r.nodes.each(r.nodes.lookups)))
 }
 
+// Misses returns the misses of each node by their cause, in the window of q if it has one.
+func (r *Run) Misses(q result.Quantity) (all [][wire.NumMissCauses]uint64) {
+	nodes := r.nodes
+	if w := r.boundsOf(q); q.HasWindow() {
+		nodes = newNodeStats(r.clients.in(sim.Window{From: w.From, To: w.To}))
+	}
+	for i := range r.cl.Nodes {
+		all = append(all, nodes.counters(i).MissesByCause)
+	}
+	return all
+}
+
 // PeakConnectRate returns the connection attempts in the busiest second.
 func (r *Run) PeakConnectRate() float64 { return r.clients.peakConnectRate() }
 
@@ -73,11 +87,37 @@ func (r *Run) SlotsOwned(i int) float64 { return r.owners.slotsOwned(i) }
 // KeysPerSlot returns the number of keys in each slot at the end of the run.
 func (r *Run) KeysPerSlot() []int { return r.keys.inSlot }
 
+// TagsPerNode returns the number of hash tags of workload i in the slots that each node owns at the end of the run. It
+// returns nil unless the workload's keys share a fixed set of several tags.
+func (r *Run) TagsPerNode(i int) []int {
+	w := &r.clients.workloads[i]
+	tags, keys := w.Spec.Tags.Count, w.Keys().Slots
+	// Key number k has tag k modulo their number, but that need not be its hash tag.
+	if IsSlotless(r.cl) || tags < 2 || len(keys) < 2*tags || !slices.Equal(keys[:tags], keys[tags:2*tags]) {
+		return nil
+	}
+	onNode := make([]int, len(r.cl.Nodes))
+	for _, slot := range keys[:tags] {
+		if owner := r.owners.final[slot]; owner != slots.None {
+			onNode[owner]++
+		}
+	}
+	return onNode
+}
+
 // Exists reports whether a key exists at the end of the run.
 func (r *Run) Exists(key wire.Key) bool { return r.keys.exists(key) }
 
 // MissingKeys returns the number of keys that are on no node, although no client deleted them.
 func (r *Run) MissingKeys() int { return r.keys.locations().Missing }
+
+// KeysLostBy returns the number of [Run.MissingKeys] that have one of the given causes.
+func (r *Run) KeysLostBy(causes ...keyspace.LossCause) (n float64) {
+	for _, c := range causes {
+		n += float64(r.keys.locations().Losses[c])
+	}
+	return n
+}
 
 // HottestSlot returns the slot that received the most commands on a primary and its replicas, and its
 // share of their commands.

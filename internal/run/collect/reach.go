@@ -81,7 +81,7 @@ func (r *Run) shareOnShards(i int, nodes []int) float64 {
 			keys += onShard[shard]
 		}
 	}
-	isUniform := w.Spec.Popularity.Kind == "" || w.Spec.Popularity.Kind == "uniform"
+	isUniform := (w.Spec.Popularity.Kind == "" || w.Spec.Popularity.Kind == "uniform") && w.Spec.TagWeights == nil
 	if !isUniform || w.Spec.Kind.Info().Periodic {
 		return indicator(keys > 0)
 	}

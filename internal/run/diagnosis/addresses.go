@@ -15,8 +15,7 @@ import (
 var (
 	_ = define(Rule{Name: rule.OldAddress, Title: "an old address", Area: result.Topology,
 		Failures: []checker.Cause{checker.OldAddress},
-		Explains: []result.Rule{rule.PoolExhausted, rule.ShortTimeout, rule.Unknown, rule.ClientBacklog},
-		Metrics:  []metric.ID{metric.RecoveryTime},
+		Explains: []result.Rule{rule.PoolExhausted, rule.ShortTimeout, rule.ClientBacklog},
 		Principle: "An address that no longer exists sends neither a refusal nor MOVED, so a client waits for its " +
 			"connect timeout, and learns the new address only when it reloads the slot map.",
 		Doc: "clients keep connecting to the address that a node had before it stopped"}, detectOldAddress)
@@ -59,6 +58,9 @@ func detectOldAddress(p *pass) {
 	f.Weight, f.reach = max(f.Weight, excess), p.exposure(nil, collect.Interval{From: use.First, To: use.Last})
 	if excess > maxErrorRate {
 		f.Severity, f.delay = result.Failing, float64((1-p.everyThread())*(1-fraction(unserved, span)))
+	}
+	for _, c := range p.missedOn(metric.RecoveryTime) { // It lasts for as long as operations wait.
+		f.credit(c, fraction(span-unserved, min(p.Value(c.Quantity)/1e6, p.measured().Seconds())))
 	}
 	c, table := p.cl.Caller.Config(), patch.Path(either(p.cl.Proxy == nil, "client", "proxy"))
 	interval, timeout := table.Join("refresh_interval"), table.Join("pool.connect_timeout")

@@ -41,7 +41,6 @@ var (
 		Explains: []result.Rule{
 			rule.PoolExhausted,
 			rule.ShortTimeout,
-			rule.Unknown,
 			rule.ConnectionStorm,
 			rule.TLSHandshakes,
 		},
@@ -123,7 +122,7 @@ var (
 		Area:    result.Clients,
 		Metrics: []metric.ID{metric.TrackingKeys, metric.TrackingItems, metric.Invalidations},
 		Doc:     "CLIENT TRACKING takes more memory or sends more invalidations than an SLO allows",
-	}, func(*pass) {})
+	}, func(p *pass) { p.reportMeasured("client tracking costs too much", p.rule.Metrics...) })
 )
 
 // clientWait returns the share of the delay that is spent in the client, for a rule that has evidence
@@ -152,6 +151,13 @@ func detectPoolExhausted(p *pass) {
 	} else {
 		f.add(true, ", so operations %s", outcome)
 	}
+	for i, w := range p.Workloads() {
+		if n := p.pipelineLength(i); c.Connections > 0 && n > float64(c.Connections) && !c.Pipelined &&
+			w.Spec.Workers == 0 && p.Counters(w.Spec.Name).PoolWaits > p.Counters("").PoolWaits/2 {
+			f.add(true, "; workload %s starts %s at once", w.Spec.Name, count("burst", n, "operation"))
+			f.Subjects = refs(p.workloadRef(i))
+		}
+	}
 	f.setting(c.Connections > 0, "client.connections", "each process has a pool of %s per node (client.connections)",
 		count("connections", c.Connections, "connection")).
 		setting(!c.Pool.Blocking, "client.pool.blocking",
@@ -164,6 +170,11 @@ func detectPoolExhausted(p *pass) {
 	inPool := b.Client >= b.Network+b.Queue || p.failures().Failed > 0
 	if inPool && max(p.delay.explained, p.delay.located) < dominant {
 		f.delay = min(p.delay.blind, 1-p.delay.explained)
+		if p.delay.timesOut { // It does not matter to those that fail in the pool where the others spend their time.
+			all := p.tally(checker.ServerSlow, checker.PoolExhausted)
+			inPools := fraction(float64(p.failures().Failed), float64(all.Failed))
+			f.relief = float64(inPools * (1 - p.delay.explained))
+		}
 	}
 	f.Weight = waits
 	f.reach = func(q result.Quantity) float64 {
@@ -212,6 +223,9 @@ func (p *pass) reportBusy(utilization, delay float64, format string, args ...any
 	}
 	f := p.report(severity, nil, format, args...)
 	f.Weight, f.delay = utilization, delay
+	if utilization >= saturated {
+		f.limitsThroughput(p, 1)
+	}
 	return f
 }
 
@@ -235,12 +249,32 @@ func detectClientCPU(p *pass) {
 		path, who = patch.Workload(ref.Name).Join("processes"), "workload "+ref.Name
 		f.Subjects = refs(ref)
 	}
+	if i, ok := p.mainSender(owner); ok && p.Workloads()[i].Spec.BatchSize() > 1 {
+		f.add(true, "; most of their commands are for workload %s, which uses %s per operation",
+			p.workloadRef(i).Name, count("keys", p.Workloads()[i].Spec.BatchSize(), "key"))
+		f.Subjects = union(f.Subjects, refs(p.workloadRef(i)))
+	}
 	f.setting(c.CPUPerSlotMap >= time.Millisecond && c.RefreshInterval > 0, "client.refresh_interval",
 		"each process reloads the slot map every %s (client.refresh_interval), and takes %s to parse it",
 		c.RefreshInterval, c.CPUPerSlotMap).
 		setting(use >= loaded, path, "%s has %s (%s), with %s each",
 			who, count("processes", processes.Count, "process"), path, count("cores", c.Cores, "core")).
 		also(use >= loaded, "client.cores")
+}
+
+// mainSender returns the workload that sends most of the commands of some client processes, if there is one. The owner
+// is the workload that has those processes to itself, or -1.
+func (p *pass) mainSender(owner int) (workload int, ok bool) {
+	if owner >= 0 {
+		return owner, true
+	}
+	commands, all := make([]float64, len(p.fanOut)), 0.0
+	for i, w := range p.Workloads() {
+		commands[i] = float64(float64(p.Counters(w.Spec.Name).Started) * max(1, p.fanOut[i]))
+		all += commands[i]
+	}
+	workload = slices.IndexFunc(commands, func(n float64) bool { return n > dominant*all })
+	return workload, workload >= 0
 }
 
 func detectProxy(p *pass) {
@@ -273,7 +307,7 @@ func detectDatabase(p *pass) {
 	switch {
 	case s.longest > 0 || s.utilization >= loaded || len(p.missedOn(metric.OriginUtilization)) > 0:
 		f = p.reportBusy(whole, wait, "cache misses wait for the backing database, which is %s%s",
-			s.state(), p.whyMisses(s.period)).
+			s.state(), p.whyMisses()).
 			add(s.longest > 0 && s.share < dominant, " (a cache stampede)").
 			setting(origin.LockTTL == 0, "origin.lock_ttl",
 				"there is no lock (origin.lock_ttl), so concurrent misses on a key all query the database")
@@ -287,34 +321,12 @@ func detectDatabase(p *pass) {
 			wait = 0
 		}
 		f = p.reportBusy(whole, wait, "%s of the operations miss the cache and wait %s for a database query%s",
-			percent(result.Share, fraction(p.s.Cost.OriginRate, p.s.Throughput.Mean)), query, p.whyMisses(s.period))
+			percent(result.Share, fraction(p.s.Cost.OriginRate, p.s.Throughput.Mean)), query, p.whyMisses())
 	}
 	f.Period = s.period
-}
-
-// whyMisses returns a clause about what removes the cached keys that are missed in the given period, if that is known.
-func (p *pass) whyMisses(period result.Period) phrase {
-	var flushed, expired float64
-	for _, e := range p.cl.Timeline.Events {
-		isInTime := period == result.Period{} || e.At.Sub(0).Seconds() <= period.ToS
-		if e.Kind == wire.EventFlush && isInTime && p.isPrimaryAt(int(e.Node), e.At) {
-			flushed += float64(e.A)
-		}
+	if p.countMisses(result.Quantity{}).share(wire.KeyEvicted) >= significant {
+		f.symptomOf = rule.Eviction
 	}
-	for _, n := range p.cl.Nodes {
-		expired += float64(n.Usage().Total.Expired)
-	}
-	switch evicted := float64(p.s.Cost.Evicted * p.measured().Seconds()); {
-	case flushed > max(expired, evicted):
-		return say(", after FLUSHALL has emptied the cache")
-	case p.s.Accounting.Fault != nil:
-		return nil
-	case p.s.Cost.Evicted > significant*p.s.Cost.OriginRate:
-		return say(", while cached keys are evicted")
-	case expired > 0 && (p.cl.Config.Origin.Warm == nil || *p.cl.Config.Origin.Warm):
-		return say(", while cached keys expire")
-	}
-	return nil
 }
 
 func detectRedirects(p *pass) {
@@ -380,16 +392,8 @@ func detectCrossSlot(p *pass) {
 }
 
 func detectStaleReads(p *pass) {
-	cost := &p.s.Cost
 	policy, readFrom := p.findReadFrom(p.cl.Config.Workloads, client.ReadFrom.UsesReplicas)
 	expiring := p.findCache(p.cl.Config.Workloads, func(c *cache.Config) bool { return !c.Tracks() })
-	readsDuringSync := readFrom != "" && p.s.FullResyncs > 0 && !p.cl.Config.Client.CheckReplicas
-	if missed := p.missedOn(metric.Misses, metric.HitRate); missed != nil && readsDuringSync && cost.Evicted == 0 {
-		p.report(result.Minor, nil, "clients may read from a replica that is still synchronizing, and miss keys "+
-			"that exist").
-			setting(true, "client.check_replicas",
-				"clients do not skip replicas that are out of sync (client.check_replicas)").SLOs = missed
-	}
 	var stalest result.Workload
 	for _, w := range p.s.Workloads {
 		if w.StaleRate > stalest.StaleRate {
@@ -408,13 +412,17 @@ func detectStaleReads(p *pass) {
 	}
 }
 
+var backlogMetrics = slices.DeleteFunc(metric.About(metric.AboutQueues), func(id metric.ID) bool {
+	return id == metric.QueueOffered || id == metric.QueueDropped || id == metric.ConsumersErrors
+})
+
 // Rules about work that waits to be done.
 var (
 	_ = define(Rule{
 		Name:     rule.QueueBacklog,
 		Title:    "a queue backlog",
 		Area:     result.Clients,
-		Metrics:  metric.About(metric.AboutQueues),
+		Metrics:  backlogMetrics,
 		Explains: []result.Rule{rule.OutOfMemory},
 		Doc:      "consumers take fewer jobs than are added, or are so busy that jobs wait longer than an SLO allows",
 	}, detectQueueBacklog)
@@ -444,7 +452,8 @@ var (
 	})
 
 	_ = define(Rule{Name: rule.ClientBacklog, Title: "a write backlog in the clients", Area: result.Clients,
-		Doc: "the clients' write buffers keep growing until the end of the run"}, func(p *pass) {
+		Metrics: []metric.ID{metric.Overloaded, metric.BufferAgeMax, metric.BufferPending},
+		Doc:     "the clients' write buffers keep growing until the end of the run"}, func(p *pass) {
 		if n := p.GrowingWriteQueue(); n > 0 {
 			oldest := p.cl.BufferAge()
 			p.report(result.Failing, nil,
@@ -476,7 +485,7 @@ func detectQueueBacklog(p *pass) {
 		case c.Growing > 0:
 			f = p.report(result.Failing, consumerRefs(c), "%s, so the run ends with %s",
 				pace(c), count("jobs", c.Growing, "waiting job"))
-			f.Weight, f.SLOs = fraction(c.Growing, p.started()), p.missedOn(metric.Overloaded)
+			f.accountsFor(p, 1, metric.Overloaded, metric.ListLengthMax).Weight = fraction(c.Growing, p.started())
 		case c.Busy >= loaded && p.wanted():
 			f = p.report(result.Minor, consumerRefs(c), "the consumers of %s are %s busy, so jobs wait for a free one",
 				c.Workload, percent("busy", c.Busy))
@@ -512,7 +521,7 @@ func detectSlowJobs(p *pass) {
 			add(overruns, ", and falls behind because it starts every %s", w.Spec.Every.Mean())
 		f.Weight = fraction(timely, float64(p.Counters(w.Spec.Name).Started))
 		if overruns {
-			f.Severity, f.SLOs = result.Failing, p.missedOn(metric.Overloaded, metric.JobDuration)
+			f.accountsFor(p, 1, metric.Overloaded).Severity = result.Failing
 		}
 	}
 }

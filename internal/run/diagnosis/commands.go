@@ -274,10 +274,14 @@ func detectLongPipelines(t *thread) {
 			continue
 		}
 		subjects, calls := t.describeCalls(g.id)
-		noun := either(spec.Workers > 0 || t.cl.Config.Client.Pipelined, "pipelines", "bursts")
-		t.blame(weight, match, subjects,
+		pipelines := spec.Workers > 0 || t.cl.Config.Client.Pipelined
+		noun := either(pipelines, "pipelines", "bursts")
+		f := t.blame(weight, match, subjects,
 			say("workload %s, which sends %s of %s%s,", spec.Name, noun, count("pipeline", length, "command"), calls)).
 			add(true, "; each call takes %s", duration("call", each)).timeout(t.pass)
+		if burst := lookup(rule.Burst); !pipelines {
+			f.Title, f.Principle = burst.Title, burst.Principle
+		}
 	}
 }
 
@@ -407,6 +411,9 @@ func detectRoundTrips(p *pass) {
 		f.setting(sequential, "client.split", `with split = "%s", each command of a batch waits for the previous one`,
 			client.SplitSlotSequential)
 		f.Weight = fraction(b.Network, latency)
+		if p.s.IsClosedLoop() { // Its throughput is inversely proportional to its latency.
+			f.limitsThroughput(p, f.Weight)
+		}
 		if trips >= many && sequential {
 			f.Severity = result.Warning
 		}

@@ -21,18 +21,26 @@ import (
 type delay struct {
 	severity result.Severity // the harm that it does, apart from missing SLOs; Info if there is none
 	scale    float64         // the weight of a finding that explains all of it
-	slos     []string        // the missed SLOs that it accounts for
 
-	latencySLOs []string      // those of them that are about latency
-	limit       time.Duration // the latency SLO that is missed by the most, or 0
-	tolerated   float64       // number of operations that may exceed that limit
+	missesSLO bool // it misses an SLO on latency, errors or overload
+	timesOut  bool // it is about the operations that give up waiting
+	pilesUp   bool // operations pile up until the end of the run
+
+	limit     time.Duration // the latency SLO that is missed by the most, or 0
+	tolerated float64       // number of operations that may exceed that limit
 
 	workload   string  // the workload that it is about, or "" for all
+	quantile   float64 // the quantile of latency above which its operations are
 	operations float64 // number of slow operations
 	latency    time.Duration
+	excess     float64       // the share of that latency that is beyond the lower of the limit and the median
+	shortest   time.Duration // a lower limit for [delay.long]
 
 	scope    result.Quantity // covers the operations that it is about
 	decisive float64         // how many of them it takes to cause it; 0 if one can
+
+	measured     result.Breakdown // the mean latency of its operations that succeed
+	skipsSlowest bool             // it leaves out those that [pass.dropOutliers] finds
 
 	// parts holds the share of the latency that is spent at each stage. The remainder, blind, cannot
 	// be located. Operations that time out leave no record of where they waited. A wait for a
@@ -48,6 +56,7 @@ type delay struct {
 
 	located   float64 // the largest part of the blind share that a resource has accounted for
 	explained float64 // sum of the shares that rules have claimed so far
+	relieved  float64 // the share of the excess that their findings account for
 }
 
 // matters reports whether any operations are too slow.
@@ -62,7 +71,7 @@ func (d *delay) share(part, caught float64) float64 {
 }
 
 // long returns the length from which a saturation or blockage can account for the delay.
-func (d *delay) long() time.Duration { return d.latency / 4 }
+func (d *delay) long() time.Duration { return max(d.latency/4, d.shortest) }
 
 // A tail is at least tailFactor times as slow as the median, and takes at least minTail µs.
 const tailFactor, minTail = 20, 10_000
@@ -70,7 +79,7 @@ const tailFactor, minTail = 20, 10_000
 // measureDelay decides which operations are too slow, and finds out where they wait.
 func (p *pass) measureDelay(slos []result.Condition) delay {
 	s := p.s
-	d := delay{scale: 1, scope: p.scope}
+	d := delay{scale: 1, excess: 1, scope: p.scope}
 	quantile := 0.99
 	usual := s.Latency.P50
 	for _, w := range s.Workloads { // A large burst can make up most of the operations.
@@ -79,7 +88,10 @@ func (p *pass) measureDelay(slos []result.Condition) delay {
 		}
 	}
 	tail := max(tailFactor*usual, minTail)
-	limits := slices.DeleteFunc(slices.Clone(slos), func(c result.Condition) bool { return !c.Quantity.IsLatency() })
+	// The default limit is too loose to say what is slow.
+	limits := slices.DeleteFunc(slices.Clone(slos), func(c result.Condition) bool {
+		return !c.Quantity.IsLatency() || c.IsDefault
+	})
 	if len(limits) == 0 && s.Latency.P99.Mean >= tail {
 		d.severity = result.Warning
 	} else if workload, ok := p.findRareTail(limits, tail); ok {
@@ -95,7 +107,7 @@ func (p *pass) measureDelay(slos []result.Condition) delay {
 		if !c.Quantity.IsLatency() || p.hasNoLatency(c) {
 			continue
 		}
-		d.severity, d.slos = result.Minor, append(d.slos, c.Expr)
+		d.severity, d.missesSLO = result.Minor, true
 		// There is only one delay, so the limit that is missed by the largest factor decides which operations it is
 		// about.
 		if excess := p.Value(c.Quantity) / float64(c.Low); excess > worst {
@@ -106,17 +118,16 @@ func (p *pass) measureDelay(slos []result.Condition) delay {
 			d.limit, d.tolerated = time.Duration(c.Low*1e3), float64(min(dominant, 1-quantile)*started)
 		}
 	}
-	d.latencySLOs = slices.Clone(d.slos)
 	timeouts := p.tally(checker.ServerSlow, checker.PoolExhausted)
 	lost, failing := p.harm(timeouts)
 	if timeouts.Failed > 0 && len(p.missedOn(errorMetrics...)) > 0 {
-		d.severity, d.slos = max(d.severity, result.Minor), append(d.slos, p.missedOn(errorMetrics...)...)
+		d.severity, d.missesSLO = max(d.severity, result.Minor), true
 	}
 	unserved := 0.0
 	if p.FallsBehind() && p.Window.Overlaps(p.cl.Span.To-1, p.cl.Span.To) {
 		const least = 0.005 // the smallest backlog that counts as an overload
 		unserved, failing = max(least, fraction(p.Backlog(), p.started())), result.Failing
-		d.slos = append(d.slos, p.missedOn(metric.Overloaded)...)
+		d.pilesUp, d.missesSLO = true, d.missesSLO || p.missedOn(metric.Overloaded) != nil
 	}
 	if failing == result.Failing {
 		// Operations that fail or pile up matter more than any latency limit, and are counted over all workloads.
@@ -125,6 +136,7 @@ func (p *pass) measureDelay(slos []result.Condition) delay {
 		d.workload = ""
 		quantile = 0.99
 	}
+	d.quantile = quantile
 	d.parts, d.operations = p.Slowest(d.workload, quantile)
 	if failing != result.Failing && d.decisive > 0 && d.limit > 0 {
 		p.dropOutliers(&d)
@@ -133,11 +145,15 @@ func (p *pass) measureDelay(slos []result.Condition) delay {
 	d.operations = max(d.operations, dropped)
 	// A few timeouts next to a missed latency limit are a side effect, and must not hide where the others wait.
 	missesNoLatencySLO := worst == 0
-	isAboutTimeouts := timeouts.Failed > 0 && (failing == result.Failing || missesNoLatencySLO && len(d.slos) > 0)
-	if isAboutTimeouts || failing == result.Failing {
+	d.timesOut = timeouts.Failed > 0 && (failing == result.Failing || missesNoLatencySLO && d.missesSLO)
+	if d.timesOut || failing == result.Failing {
 		d.scope, d.decisive = p.scope, dropped
 	}
-	p.locate(&d, isAboutTimeouts)
+	d.measured = d.parts
+	p.locate(&d)
+	if failing != result.Failing && !d.timesOut {
+		d.excess = max(notable, 1-fraction(min(micros(d.limit), usual), micros(d.latency)))
+	}
 	return d
 }
 
@@ -180,6 +196,7 @@ func (p *pass) dropOutliers(d *delay) {
 	if n >= d.operations {
 		return
 	}
+	d.skipsSlowest = true
 	rest := stages(&d.parts)
 	for i, part := range stages(&far) {
 		*rest[i] = max(0, float64(*rest[i]*d.operations)-float64(*part*n)) / (d.operations - n)
@@ -206,7 +223,7 @@ func slowestFrom(id metric.ID) float64 {
 }
 
 // locate turns d.parts from microseconds into shares, and sets the latency and the blind share.
-func (p *pass) locate(d *delay, timeouts bool) {
+func (p *pass) locate(d *delay) {
 	b := &d.parts
 	parts := stages(b)
 	total := 0.0
@@ -214,15 +231,18 @@ func (p *pass) locate(d *delay, timeouts bool) {
 		total += *part
 	}
 	d.latency = time.Duration(total * 1e3)
-	if d.severity == result.Failing || timeouts {
+	if d.severity == result.Failing || d.timesOut {
 		// The slowest operations that succeed stand for those that fail only if they are nearly as slow.
 		c := &p.cl.Config.Client
 		limit := p.measured() / 200
 		limits := slices.DeleteFunc([]time.Duration{c.Timeout, c.Deadline, c.Pool.WaitTimeout}, isZero)
 		if p.rejectsCommands() {
+			// A rejected operation has waited nowhere. A resource is to blame only if it makes the others hold their
+			// connections for much longer than they usually do, or for too long in any case.
 			limits = append(limits, 0)
+			d.shortest = min(time.Duration(2e3*p.s.Latency.P50), cmp.Or(d.limit, minTail*time.Microsecond))
 		}
-		if timeouts && len(limits) > 0 {
+		if d.timesOut && len(limits) > 0 {
 			limit, d.blind = slices.Min(limits), 0.5
 		}
 		if d.latency < limit/4 {
@@ -282,21 +302,14 @@ func (p *pass) started() float64 {
 	return float64(max(p.s.Offered, p.s.Throughput.Mean/max(1-p.s.Errors.Rate, maxErrorRate)) * p.measured().Seconds())
 }
 
-// Rules that describe a delay without a cause.
-var (
-	_ = define(Rule{
-		Name:     rule.ShortTimeout,
-		Title:    "timeouts on a running node",
-		Area:     result.Clients,
-		Fallback: true,
-		Doc:      "replies or blocking commands exceed the timeout although no resource is saturated",
-		Failures: []checker.Cause{checker.ServerSlow},
-	}, detectShortTimeout)
-
-	_ = define(Rule{Name: rule.Unknown, Title: "an unknown cause", Fallback: true,
-		Doc:      "operations fail or are slow, and the measurements do not say why",
-		Failures: []checker.Cause{checker.Unexplained}}, detectUnknown)
-)
+var _ = define(Rule{
+	Name:     rule.ShortTimeout,
+	Title:    "timeouts on a running node",
+	Area:     result.Clients,
+	Fallback: true,
+	Doc:      "replies or blocking commands exceed the timeout although no resource is saturated",
+	Failures: []checker.Cause{checker.ServerSlow},
+}, detectShortTimeout)
 
 // replyLimit returns the time after which clients give up on a reply, or 0 if they never do, and its setting.
 func (p *pass) replyLimit() (time.Duration, patch.Path) {
@@ -328,25 +341,4 @@ func detectShortTimeout(p *pass) {
 		setting(true, path, "clients give up on a reply after %s (%s)", limit, path).
 		add(latency > 0, ", and those that succeed have a P90 of %s", duration("p90", latency)).
 		add(latency == 0, ": no reply arrives in time").delay = 1 - p.delay.explained
-}
-
-func detectUnknown(p *pass) {
-	if f := p.failures(); f.Failed > 0 {
-		f.report(nil, "%s fail for a reason that the simulator cannot name", count("failed", f.Failed, "operation"))
-	}
-	d := &p.delay
-	if d.explained > 0 || d.severity < result.Warning && len(d.slos) == 0 {
-		return
-	}
-	f := p.report(result.Info, nil, "no single cause stands out")
-	f.delay = 1
-	b, _ := p.Slowest(d.workload, 0.99)
-	parts := []float64{b.Client, b.Network, b.Queue, b.Execution, b.Redirect, b.Proxy}
-	places := []string{
-		"waiting in the client", "in the network", "waiting for a main thread", "executing", "on redirects and retries",
-		"in the proxy",
-	}
-	i := slices.Index(parts, slices.Max(parts))
-	f.add(parts[i] > 0, "; the slowest 1% of the operations spend %s of their time %s",
-		percent(result.Share, parts[i]/(b.Client+b.Network+b.Queue+b.Execution+b.Redirect+b.Proxy)), places[i])
 }

@@ -14,6 +14,7 @@ import (
 	"hotslot/sim/checker"
 	"hotslot/sim/client"
 	"hotslot/sim/fault"
+	"hotslot/sim/keyspace"
 	"hotslot/sim/serverstats"
 	"hotslot/sim/slots"
 	"hotslot/sim/wire"
@@ -22,14 +23,12 @@ import (
 // outageRule completes a rule about slots that are not served.
 func outageRule(r Rule, cause checker.Cause) Rule {
 	r.Area, r.Failures = result.Topology, []checker.Cause{cause}
-	r.Metrics = metric.About(metric.AboutOutage, metric.AboutFailover)
 	r.Explains = append(
 		r.Explains,
 		rule.ReplicationLag,
 		rule.NotPersisted,
 		rule.PoolExhausted,
 		rule.ShortTimeout,
-		rule.Unknown,
 		rule.LostMessages,
 		rule.QueueBacklog,
 		rule.ClientBacklog,
@@ -80,9 +79,8 @@ var (
 	}, checker.Partitioned), detectPartition)
 
 	_ = define(Rule{Name: rule.StaleSlotMap, Title: "a stale slot map", Area: result.Topology,
-		Failures: []checker.Cause{checker.StaleSlotMap}, Explains: []result.Rule{rule.PoolExhausted, rule.Unknown},
-		Metrics: []metric.ID{metric.RecoveryTime},
-		Doc:     "operations fail because clients send them to the wrong node, although another serves the slot"},
+		Failures: []checker.Cause{checker.StaleSlotMap}, Explains: []result.Rule{rule.PoolExhausted},
+		Doc: "operations fail because clients send them to the wrong node, although another serves the slot"},
 		detectStaleSlotMap)
 
 	_ = define(outageRule(Rule{Name: rule.SlotUnassigned, Title: "unassigned slots",
@@ -106,7 +104,7 @@ var (
 
 	_ = define(Rule{Name: rule.TooFewReplicas, Title: "too few replicas", Area: result.Topology,
 		Failures: []checker.Cause{checker.TooFewReplicas}, Metrics: []metric.ID{metric.WaitTimeouts},
-		Explains: []result.Rule{rule.PoolExhausted, rule.ShortTimeout, rule.Unknown},
+		Explains: []result.Rule{rule.PoolExhausted, rule.ShortTimeout},
 		Doc:      "a primary has fewer replicas than min-replicas-to-write or WAIT requires"}, detectTooFewReplicas)
 
 	_ = define(Rule{
@@ -116,8 +114,7 @@ var (
 		Failures: []checker.Cause{
 			checker.FalseFailover,
 		},
-		Metrics:  []metric.ID{metric.Promotions, metric.Elections, metric.ElectionsWon},
-		Explains: []result.Rule{rule.ReplicationLag, rule.Loading, rule.Unknown, rule.PoolExhausted},
+		Explains: []result.Rule{rule.ReplicationLag, rule.Loading, rule.PoolExhausted},
 		Doc:      "a running primary answers so slowly that it is declared dead",
 	}, detectFalseFailover)
 
@@ -144,11 +141,23 @@ var (
 // errorMetrics are the metrics that failed operations make worse.
 var errorMetrics = append(metric.About(metric.AboutErrors), metric.Unanswered)
 
+// outageMetrics are the metrics of an outage and the failover that ends it.
+var outageMetrics = append(metric.About(metric.AboutOutage, metric.AboutFailover),
+	metric.SlotsUncovered, metric.PrimariesDown, metric.NodesClusterDown)
+
+// causesFailovers credits f with the promotions that match.
+func (f *finding) causesFailovers(p *pass, match func(promotion) bool) *finding {
+	others := slices.DeleteFunc(slices.Clone(p.promotions), match)
+	share := fraction(float64(len(p.promotions)-len(others)), float64(len(p.promotions)))
+	return f.accountsFor(p, share, metric.Promotions, metric.Elections, metric.ElectionsWon)
+}
+
 // A tally sums the failed operations and outages that have some causes.
 type tally struct {
 	*pass
 	checker.Tally
 	nodes  []result.Ref // the nodes with at least a tenth as many failures as the first
+	holds  bool         // the causes also make operations wait or retry, and not only fail at once
 	shards []int        // a node of each shard whose operations fail, or nil if they can be those of any shard
 }
 
@@ -156,7 +165,9 @@ type tally struct {
 func (p *pass) failures() tally { return p.tally(p.rule.Failures...) }
 
 func (p *pass) tally(causes ...checker.Cause) tally {
-	t := tally{pass: p}
+	t := tally{pass: p, holds: slices.ContainsFunc(causes, func(c checker.Cause) bool {
+		return c.IsFault() || c == checker.WritePause || c == checker.TooFewReplicas || c == checker.MaxClients
+	})}
 	all := p.cl.Failures()
 	amounts := make([]float64, len(all))
 	for i := range all {
@@ -211,15 +222,16 @@ func (t tally) report(subjects []result.Ref, format string, args ...any) *findin
 	weight, severity := t.harm(t)
 	f := t.pass.report(severity, subjects, format, args...)
 	f.Weight, f.Period = weight, t.FailurePeriod(t.Tally)
-	if t.Operations() > 0 {
-		for _, c := range t.missed {
-			if (slices.Contains(errorMetrics, c.Quantity.Metric) || t.hasNoLatency(c)) && t.touches(c.Quantity) {
-				f.SLOs = append(f.SLOs, c.Expr)
-			}
+	for _, c := range t.missed {
+		if share := t.shareOf(c); share > 0 {
+			f.credit(c, share)
 		}
 	}
+	if t.holds && t.any() {
+		f.interrupts = t.exposure(nil, collect.Interval{From: t.FirstStart, To: t.LastStart + 1})
+	}
 	if t.Flushes > 0 {
-		f.SLOs = append(f.SLOs, t.missedOn(bufferLossMetrics...)...)
+		f.losesBuffered(t.pass, float64(t.Buffered))
 	}
 	return f
 }
@@ -315,6 +327,12 @@ func (o outage) report(format string, args ...any) *finding {
 		intervals = append(intervals, o.intervalOf(i))
 	}
 	f.delay, f.reach = o.delay, o.exposure(nil, intervals...)
+	if f.interrupts != nil && intervals != nil {
+		f.interrupts = f.interrupts.plus(f.reach)
+	}
+	if slices.ContainsFunc(subjects, o.isDown) {
+		f.losesKeys(o.pass, keyspace.Down)
+	}
 	return f
 }
 
@@ -455,7 +473,7 @@ func detectNodeDown(p *pass) {
 		`with %s "%s", a replica gets reads until the clients reload the slot map`, readFrom, policy).
 		setting(!onReplica && (replaced || p.cl.Outage.Uncovered > 0 || o.Unavailable > 0 && !p.s.Slotless), path,
 			"the failure timeout (%s) is %s, and no failover starts before it has passed", name, timeout).
-		fullCoverage(p).waitsForever(p)
+		fullCoverage(p).waitsForever(p).causesFailovers(p, func(e promotion) bool { return e.wasDown })
 }
 
 // domains calls f for each kind of failure domain over which the nodes are spread.
@@ -602,7 +620,8 @@ func detectPartition(p *pass) {
 		o.report("a network partition cuts off %s", p.s.Describe(o.targets)).waitsForever(p).
 			setting(mayFailOver, path,
 				"the failure timeout (%s) is %s, and no failover starts before it has passed", name, timeout).
-			fullCoverage(p)
+			fullCoverage(p).
+			causesFailovers(p, func(e promotion) bool { return e.partitioned && !e.wasDown && !e.manual })
 	}
 }
 
@@ -842,6 +861,7 @@ func detectFalseFailover(p *pass) {
 	if f.independent && len(all) > 0 && f.Severity == result.Failing && p.delay.severity == result.Failing {
 		f.Weight = min(1, f.Weight+p.delay.scale)
 	}
+	f.causesFailovers(p, func(e promotion) bool { return slices.Contains(all, e) })
 	f.add(f.independent, ", and the failure timeout (%s) is %s", name, timeout).
 		setting(true, path, "the failure timeout (%s) is %s, so a primary that is unresponsive for longer "+
 			"than that can be replaced", name, timeout)

@@ -24,14 +24,6 @@ var (
 	_ = define(Rule{Name: rule.BigKey, Title: "a big key", Area: result.NodeMemory,
 		Doc: "a value is at least 1 MiB or has at least 10,000 elements"}, detectBigKeys)
 
-	_ = define(Rule{Name: rule.MissingKeys, Title: "missing keys", Area: result.Clients,
-		Indicator: metric.HitRate,
-		Doc:       "at least 20% of reads are for keys that do not exist"}, func(p *pass) {
-		if share := p.MissRatio(); share >= notable {
-			p.report(result.Suspicious, nil, "%s of reads are misses", percent(result.Share, share))
-		}
-	})
-
 	_ = define(Rule{Name: rule.ClientSampler, Title: "the sampled hot key", Area: result.Clients,
 		Doc: "the client samplers identify this key as the hottest"}, func(p *pass) {
 		hottest, _ := p.cl.Client.Samplers.Hottest(1)
@@ -47,7 +39,8 @@ var (
 func detectOversizedSlots(p *pass) {
 	const minKeys, oversized, fewSlots = 1000, 100, 3
 	perSlot := p.KeysPerSlot()
-	if p.s.Slotless || slices.Max(perSlot) < minKeys {
+	isWanted := p.missedOn(metric.SlotKeysMax) != nil
+	if p.s.Slotless || slices.Max(perSlot) < minKeys && !isWanted {
 		return
 	}
 	var used []slots.Slot
@@ -59,7 +52,8 @@ func detectOversizedSlots(p *pass) {
 	slices.SortStableFunc(used, func(a, b slots.Slot) int { return perSlot[b] - perSlot[a] })
 	for _, slot := range used[:min(fewSlots, len(used))] {
 		n, median := perSlot[slot], perSlot[used[len(used)/2]]
-		if n < minKeys || len(used) > fewSlots && n <= oversized*median {
+		isOversized := n >= minKeys && (len(used) <= fewSlots || n > oversized*median)
+		if !isOversized && !(isWanted && slot == used[0]) {
 			continue
 		}
 		keys := count("keys", n, "key")
@@ -83,6 +77,9 @@ func detectOversizedSlots(p *pass) {
 		f := p.report(result.Suspicious, subjects, "%s", what).
 			add(n > oversized*median, ", while the median slot has %s", median)
 		f.Keys = pattern
+		if slot == used[0] {
+			f.accountsFor(p, 1, metric.SlotKeysMax)
+		}
 	}
 }
 

@@ -16,7 +16,7 @@ import (
 
 var hotKeyMetrics = []metric.ID{metric.KeyShareMax}
 
-var hotSlotMetrics = []metric.ID{metric.SlotShareMax, metric.SlotCPUShareMax, metric.SlotKeysMax, metric.SlotKeysMedian}
+var hotSlotMetrics = []metric.ID{metric.SlotShareMax, metric.SlotCPUShareMax}
 
 var balanceMetrics = []metric.ID{metric.NodeShareMax, metric.NodeMaxOverMean}
 
@@ -35,7 +35,6 @@ var slowNodeSymptoms = []result.Rule{
 func threadRule(r Rule) Rule {
 	r.Area = result.MainThread
 	r.Explains = slices.Concat(r.Explains, slowNodeSymptoms)
-	r.Metrics = slices.Concat(r.Metrics, cpuMetrics)
 	return r
 }
 
@@ -186,6 +185,7 @@ func detectHotKeys(p *pass) {
 				n.HottestKey, percent("command_share", n.KeyShare), p.name(i))
 		}
 	}
+	p.reportMeasured("one key receives too many of the commands", hotKeyMetrics...)
 }
 
 func detectHotSlots(p *pass) {
@@ -213,6 +213,7 @@ func detectHotSlots(p *pass) {
 				slot, percent("command_share", share), p.name(i))
 		}
 	}
+	p.reportMeasured("one slot has too much of the load", hotSlotMetrics...)
 }
 
 // suspect reports that the run matches a rule of thumb, unless the running rule already names the
@@ -354,7 +355,7 @@ func detectUnevenSlots(p *pass) {
 			p.name(primary), percent("slot_share", share), percent("even_share", 1/float64(primaries))).
 		add(primary != t.node, "%s ", p.name(t.node)).add(true, "is %s", t.state())
 	f.Subjects, f.delay = append(f.Subjects, empty...), float64(max(weight, notable)*p.everyThread())
-	f.reach = nil
+	f.reach, f.relief = nil, float64(t.relief(max(weight, notable))*p.everyThread())
 	t.claimed = max(t.claimed, significant) // The fallback rules would report the same load again.
 }
 

@@ -15,7 +15,9 @@ import (
 
 var memoryMetrics = metric.About(metric.AboutMemory)
 
-var outputBufferMetrics = []metric.ID{metric.OutputBuffersMax, metric.OutputBuffersDisconnected}
+var outputBufferMetrics = []metric.ID{
+	metric.OutputBuffersMax, metric.OutputBuffersGrowing, metric.OutputBuffersDisconnected,
+}
 
 // Rules about memory.
 var (
@@ -33,7 +35,7 @@ var (
 		Name:    rule.CopyOnWrite,
 		Title:   "container memory",
 		Area:    result.NodeMemory,
-		Metrics: metric.About(metric.AboutContainer),
+		Metrics: append(metric.About(metric.AboutContainer), metric.MemoryCOWMax),
 		Doc:     "a node's data, other resident memory and copy-on-write pages use too much of its container's memory",
 	}, detectCopyOnWrite)
 
@@ -41,8 +43,7 @@ var (
 		Name:      rule.Eviction,
 		Title:     "eviction",
 		Area:      result.NodeMemory,
-		Metrics:   []metric.ID{metric.EvictedKeys, metric.Misses, metric.HitRate},
-		Explains:  []result.Rule{rule.MissingKeys, rule.Database},
+		Metrics:   []metric.ID{metric.EvictedKeys},
 		Indicator: metric.EvictedKeys,
 		Doc:       "a node evicts keys to stay below maxmemory",
 	}, detectEviction)
@@ -71,7 +72,7 @@ var (
 		Area:    result.NodeMemory,
 		Metrics: []metric.ID{metric.KeysWithoutExpiry},
 		Doc:     "more keys are left without a TTL than an SLO allows",
-	}, func(*pass) {})
+	}, func(p *pass) { p.reportMeasured("keys are left without a TTL", p.rule.Metrics...) })
 
 	_ = define(Rule{
 		Name:      rule.SlowReader,
@@ -184,6 +185,7 @@ func detectCopyOnWrite(p *pass) {
 			add(p.cl.Config.InContainer, ", in a container of %s", size("limit", limit)).
 			add(!p.cl.Config.InContainer, ", on a machine with %s", size("limit", limit))
 	}
+	p.reportMeasured("writes during a snapshot make a node copy its memory", metric.MemoryCOWMax)
 }
 
 // countNodes returns the number of nodes whose usage matches.
@@ -233,6 +235,7 @@ func detectEviction(p *pass) {
 		others(p.countNodes(func(u *serverstats.Usage) bool { return u.Evictions.Count > 0 })-1)).
 		describeData(p, i)
 	f.Weight = fraction(p.s.Cost.Evicted*p.measured().Seconds(), p.started())
+	f.causesMisses(p, wire.KeyEvicted)
 	hasRoom := func(n result.Node) bool { return n.Role == "primary" && n.Memory < loaded*p.s.Nodes[i].Memory }
 	if f.Name(result.TagRef) != "" && slices.ContainsFunc(p.s.Nodes, hasRoom) { // that memory is wasted
 		f.Severity = result.Warning

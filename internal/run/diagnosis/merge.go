@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"slices"
 
+	"hotslot/internal/metric"
+	"hotslot/internal/rule"
 	"hotslot/result"
 )
 
@@ -20,7 +22,7 @@ func Merge(runs [][]result.Diagnostic) (merged []result.Diagnostic) {
 	}
 	var order []match
 	groups := map[match][]result.Diagnostic{}
-	for _, run := range runs {
+	for _, run := range followMajority(runs) {
 		ranks := map[result.Rule]int{}
 		for _, d := range run {
 			m := match{d.Rule, ranks[d.Rule]}
@@ -36,6 +38,40 @@ func Merge(runs [][]result.Diagnostic) (merged []result.Diagnostic) {
 	}
 	sortDiagnostics(merged)
 	return merged
+}
+
+// followMajority resolves the SLOs whose cause only some of the runs have found. If most of the runs that miss one have
+// not, it stays with the unknown cause alone, and otherwise with the other findings.
+func followMajority(runs [][]result.Diagnostic) (resolved [][]result.Diagnostic) {
+	lead := map[string]int{} // by SLO, the runs in which its cause is unknown, less those in which it is known
+	for _, run := range runs {
+		votes := map[string]int{}
+		for _, d := range run {
+			for _, expr := range d.SLOs {
+				votes[expr] = -1
+				if d.Rule == rule.Unknown {
+					votes[expr] = 1
+				}
+			}
+		}
+		for expr, vote := range votes {
+			lead[expr] += vote
+		}
+	}
+	for _, run := range runs {
+		var kept []result.Diagnostic
+		for _, d := range run {
+			isUnknown, hadSLOs := d.Rule == rule.Unknown, len(d.SLOs) > 0
+			d.SLOs = slices.DeleteFunc(slices.Clone(d.SLOs), func(expr string) bool {
+				return (lead[expr] > 0) != isUnknown
+			})
+			if !isUnknown || !hadSLOs || len(d.SLOs) > 0 {
+				kept = append(kept, d)
+			}
+		}
+		resolved = append(resolved, kept)
+	}
+	return resolved
 }
 
 // addExplanations adds to all those diagnostics of a window that explain a missed SLO. If one of them
@@ -136,27 +172,43 @@ func compareDiagnostics(a, b result.Diagnostic) int {
 // A mean beyond the limit counts even if the seeds differ too much for the threshold to fail. A diagnostic that
 // occurred in at most half of the runs moves to RareDiagnostics, unless it explains a miss or failed operations.
 //
-// If every missed threshold has a window, the diagnostics that explain them come first, however severe the others are.
+// Each threshold that fails has a diagnostic. If the scenario states one of the missed thresholds, the diagnostics that
+// explain a miss come first, however severe the others are, and among them the causes of the stated misses.
 func Conclude(s *result.Strategy) {
-	var missed []string
-	missesWholeRun := false
+	var missed, stated []string
 	for _, t := range s.SLO.Thresholds {
 		if t.Verdict == result.Fail || t.IsExceededBy(float64(t.Value)) {
 			missed = append(missed, t.Expr)
-			missesWholeRun = missesWholeRun || !t.Quantity.HasWindow() && !t.Quantity.OutsideOutages
+			if !t.IsDefault {
+				stated = append(stated, t.Expr)
+			}
+		}
+		explains := func(d result.Diagnostic) bool { return slices.Contains(d.SLOs, t.Expr) }
+		needsCause := t.Verdict == result.Fail && t.Quantity.Metric != metric.Findings
+		if needsCause && !slices.ContainsFunc(s.Diagnostics, explains) {
+			s.Diagnostics = append(s.Diagnostics, unexplainedThreshold(&t, s.Seeds))
 		}
 	}
+	isMissed := func(expr string) bool { return slices.Contains(missed, expr) }
+	s.Diagnostics = slices.DeleteFunc(s.Diagnostics, func(d result.Diagnostic) bool { // There is no miss to report.
+		return d.Rule == rule.Unknown && d.Severity < result.Warning && !slices.ContainsFunc(d.SLOs, isMissed)
+	})
 	for i := range s.Diagnostics {
 		d := &s.Diagnostics[i]
-		d.SLOs = slices.DeleteFunc(d.SLOs, func(expr string) bool { return !slices.Contains(missed, expr) })
+		d.SLOs = slices.DeleteFunc(d.SLOs, func(expr string) bool { return !isMissed(expr) })
 		if len(d.SLOs) > 0 {
 			d.Severity = max(d.Severity, result.Degraded)
 		}
 	}
 	sortDiagnostics(s.Diagnostics)
-	if !missesWholeRun {
+	explainsStated := func(d result.Diagnostic) bool {
+		return d.Rule != rule.Unknown &&
+			slices.ContainsFunc(d.SLOs, func(expr string) bool { return slices.Contains(stated, expr) })
+	}
+	if stated != nil {
 		slices.SortStableFunc(s.Diagnostics, func(a, b result.Diagnostic) int {
-			return compareBools(len(a.SLOs) == 0, len(b.SLOs) == 0)
+			return cmp.Or(compareBools(explainsStated(b), explainsStated(a)),
+				compareBools(len(a.SLOs) == 0, len(b.SLOs) == 0))
 		})
 	}
 	isRare := func(d result.Diagnostic) bool {

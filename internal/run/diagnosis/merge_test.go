@@ -91,3 +91,24 @@ func TestProblemOfEveryRunOutlastsAMissInOne(t *testing.T) {
 		t.Errorf("got %+v, want the hot key in all 3 runs", s.Diagnostics)
 	}
 }
+
+func TestMajorityOfRunsDecidesWhetherACauseIsKnown(t *testing.T) {
+	const slo = "p99 < 2ms"
+	found, unknown := draft(rule.Fork, result.Minor, 0.6, ""), draft(rule.Unknown, result.Minor, 0.6, "")
+	partial := draft(rule.Fork, result.Minor, 0.4, "")
+	found.SLOs, unknown.SLOs = []string{slo}, []string{slo}
+	for want, runs := range map[result.Rule][][]result.Diagnostic{
+		rule.Fork:    {{found}, {unknown, partial}, {found}},
+		rule.Unknown: {{found}, {unknown, partial}, {unknown, partial}},
+	} {
+		var got []result.Rule
+		for _, d := range Merge(runs) {
+			if len(d.SLOs) > 0 {
+				got = append(got, d.Rule)
+			}
+		}
+		if !slices.Equal(got, []result.Rule{want}) {
+			t.Errorf("the SLO is explained by %v, want only %s", got, want)
+		}
+	}
+}

@@ -174,6 +174,9 @@ func detectBandwidth(p *pass) {
 		add(isBursting, " when measured against its burst bandwidth").
 		add(len(busy) > 1, " (the same goes for %s)", count("other_links", len(busy)-1, "other interface")).coldCache(p)
 	f.Weight, f.Period = worst.utilization, worst.period
+	if severity > result.Info {
+		f.limitsThroughput(p, 1)
+	}
 	if queues {
 		// A large reply that the link cannot take waits on the node.
 		f.delay = p.delay.share(p.delay.parts.Network+max(0, p.delay.parts.Queue-p.everyThread()), caught)
@@ -331,4 +334,7 @@ func detectCrossZone(p *pass) {
 			`a message takes %s between zones and %s within one, and %s is "%s"`,
 			between, within, path, policy)
 	f.Weight, f.delay = share, delay
+	for _, c := range p.missedOn(metric.BytesCrossZone) { // The rest is replication and gossip.
+		f.credit(c, fraction(p.Value(result.QuantityOf(metric.BytesCrossZoneClients)), p.Value(c.Quantity)))
+	}
 }

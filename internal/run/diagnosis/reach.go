@@ -66,27 +66,25 @@ func (p *pass) limitToReach(found []*finding) {
 	d := &p.delay
 	for _, f := range found {
 		if f.reach != nil && f.delay > 0 && d.matters() {
-			f.delay = min(f.delay, fraction(f.reach(d.scope), max(1, d.decisive)))
+			most := fraction(f.reach(d.scope), max(1, d.decisive))
+			f.delay, f.relief = min(f.delay, most), min(f.relief, most)
 		}
 	}
 }
 
-// movable returns those of the missed SLOs in exprs that f can move, together with the other findings of its rule.
-func (p *pass) movable(exprs []string, f *finding, found []*finding) []string {
+// canMove reports whether f can move q, together with the other findings of its rule.
+func (p *pass) canMove(f *finding, q result.Quantity, found []*finding) bool {
 	if f.reach == nil {
-		return exprs
+		return true
 	}
-	return slices.DeleteFunc(slices.Clone(exprs), func(expr string) bool {
-		q := p.missed[slices.IndexFunc(p.missed, func(c result.Condition) bool { return c.Expr == expr })].Quantity
-		touched := 0.0
-		for _, other := range found {
-			if other.reach != nil {
-				touched += other.reach(q)
-			}
+	touched := 0.0
+	for _, other := range found {
+		if other.reach != nil {
+			touched += other.reach(q)
 		}
-		// Several causes can move a percentile together, so a notable part of what that takes is enough.
-		return f.reach(q) == 0 || touched < notable*p.needed(q)
-	})
+	}
+	// Several causes can move a percentile together, so a notable part of what that takes is enough.
+	return f.reach(q) > 0 && touched >= notable*p.needed(q)
 }
 
 // touches reports whether any of the operations that q covers can be among the failures of t.

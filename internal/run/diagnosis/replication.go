@@ -1,7 +1,6 @@
 package diagnosis
 
 import (
-	"cmp"
 	"slices"
 
 	"hotslot/internal/metric"
@@ -10,14 +9,11 @@ import (
 	"hotslot/result"
 	"hotslot/sim/client"
 	"hotslot/sim/fault"
+	"hotslot/sim/keyspace"
 	"hotslot/sim/node"
 	"hotslot/sim/slots"
 	"hotslot/sim/wire"
 )
-
-var lossMetrics = append(metric.About(metric.AboutDataLoss), metric.KeysMissing)
-
-var bufferLossMetrics = slices.Concat(lossMetrics, []metric.ID{metric.BufferLost})
 
 // Rules about lost writes and replicas that fall out of sync.
 var (
@@ -25,33 +21,32 @@ var (
 		Name:     rule.EmptyRestart,
 		Title:    "an empty restart",
 		Area:     result.Topology,
-		Metrics:  lossMetrics,
-		Explains: []result.Rule{rule.NotPersisted, rule.ReplicationLag, rule.MissingKeys},
+		Explains: []result.Rule{rule.NotPersisted, rule.ReplicationLag},
 		Doc:      "a primary restarts without its data before a replica can replace it",
 	}, detectEmptyRestart)
 
 	_ = define(Rule{
-		Name:  rule.ReplicaBacklog,
-		Title: "a replica that falls behind",
-		Area:  result.Topology,
-		Doc:   "a replica's lag keeps growing until the end of the run, or until its primary disconnects it",
+		Name:    rule.ReplicaBacklog,
+		Title:   "a replica that falls behind",
+		Area:    result.Topology,
+		Metrics: []metric.ID{metric.Overloaded, metric.ReplicationLagMax},
+		Doc:     "a replica's lag keeps growing until the end of the run, or until its primary disconnects it",
 	}, detectReplicaBacklog)
 
 	_ = define(Rule{
-		Name:    rule.ReplicationLag,
-		Title:   "replication lag",
-		Area:    result.Topology,
-		Metrics: lossMetrics,
-		Doc:     "a promoted replica lacks writes that had been acknowledged",
+		Name:  rule.ReplicationLag,
+		Title: "replication lag",
+		Area:  result.Topology,
+		Doc:   "a promoted replica lacks writes that had been acknowledged",
 	}, func(p *pass) {
 		if all := p.promotions; p.cl.History.LostWrites > 0 && len(all) > 0 && !slices.ContainsFunc(all, isSplitBrain) {
 			p.reportLoss(refs(p.nodeRef(int(all[0].About))),
 				"replication is asynchronous, so %s lacks the last writes of %s when it takes over",
-				p.name(int(all[0].Node)), p.name(int(all[0].About)))
+				p.name(int(all[0].Node)), p.name(int(all[0].About))).losesWrites(p, keyspace.Replaced, keyspace.Down)
 		}
 	})
 
-	_ = define(Rule{Name: rule.SplitBrain, Title: "a split brain", Area: result.Topology, Metrics: lossMetrics,
+	_ = define(Rule{Name: rule.SplitBrain, Title: "a split brain", Area: result.Topology,
 		Doc: "a primary that is cut off keeps accepting writes, which are discarded after the failover"},
 		func(p *pass) {
 			all := p.promotions
@@ -60,37 +55,36 @@ var (
 				p.reportLoss(refs(p.nodeRef(old)),
 					"%s keeps accepting writes %s, and they are discarded after the failover (a split brain)",
 					p.name(old), either(all[i].unannounced, "until the Sentinels reconfigure it",
-						"while a partition cuts it off")).
+						"while a partition cuts it off")).losesWrites(p, keyspace.Replaced).
 					setting(p.cl.Config.Node.MinReplicasToWrite == 0, "node.min_replicas_to_write",
 						"with min-replicas-to-write 0, a primary accepts writes even if no replica receives them")
 			}
 		})
 
 	_ = define(Rule{
-		Name:    rule.NotPersisted,
-		Title:   "writes that were not persisted",
-		Area:    result.Topology,
-		Metrics: bufferLossMetrics,
-		Doc:     "a node or client stops before acknowledged writes have reached a disk, a replica or the cluster",
+		Name:  rule.NotPersisted,
+		Title: "writes that were not persisted",
+		Area:  result.Topology,
+		Doc:   "a node or client stops before acknowledged writes have reached a disk, a replica or the cluster",
 	}, func(p *pass) {
 		if lost := p.cl.Buffered.InCrashes; lost > 0 {
-			p.reportLoss(nil, "a client process stops while it still holds buffered writes").Weight =
-				fraction(float64(lost), p.started())
+			p.reportLoss(nil, "a client process stops while it still holds buffered writes").
+				losesBuffered(p, float64(lost)).Weight = fraction(float64(lost), p.started())
 		}
 		if story := p.s.Accounting.Fault; p.cl.History.LostWrites > 0 && story != nil && p.promotions == nil {
 			p.reportLoss(story.Trigger.Subjects,
 				"acknowledged writes to %s are lost in the fault, without a failover",
-				p.s.Describe(story.Trigger.Subjects)).fsyncPolicy(p).
+				p.s.Describe(story.Trigger.Subjects)).
+				losesWrites(p, keyspace.Replaced, keyspace.Erased, keyspace.Down).fsyncPolicy(p).
 				setting(!p.cl.Config.Node.AppendOnly, "node.appendonly", "there is no append-only file (appendonly no)")
 		}
 	})
 
 	_ = define(Rule{
-		Name:    rule.FailedFlush,
-		Title:   "failed flushes",
-		Area:    result.Clients,
-		Metrics: bufferLossMetrics,
-		Doc:     "buffered writes are lost because their flush fails or is never answered",
+		Name:  rule.FailedFlush,
+		Title: "failed flushes",
+		Area:  result.Clients,
+		Doc:   "buffered writes are lost because their flush fails or is never answered",
 	}, detectFailedFlush)
 
 	_ = define(Rule{
@@ -102,12 +96,11 @@ var (
 	}, detectReplicaWait)
 
 	_ = define(Rule{
-		Name:    rule.ResyncLoop,
-		Title:   "a resync loop",
-		Area:    result.Topology,
-		Metrics: []metric.ID{metric.FullResyncs},
+		Name:  rule.ResyncLoop,
+		Title: "a resync loop",
+		Area:  result.Topology,
 		Explains: []result.Rule{rule.Fork, rule.Loading, rule.Replication, rule.TooFewReplicas, rule.StaleReads,
-			rule.ReplicaBacklog},
+			rule.ReplicaBacklog, rule.FullResync},
 		Indicator: metric.FullResyncs,
 		Doc:       "a replica needs three or more full resyncs",
 	}, detectResyncLoop)
@@ -139,6 +132,26 @@ func (p *pass) reportLoss(subjects []result.Ref, format string, args ...any) *fi
 	return f
 }
 
+// losesWrites credits f with the writes that nodes have lost, and with the missing keys that have the given causes.
+func (f *finding) losesWrites(p *pass, causes ...keyspace.LossCause) *finding {
+	share := fraction(float64(p.cl.History.LostWrites), p.s.Cost.LostWrites)
+	return f.accountsFor(p, share, metric.About(metric.AboutDataLoss)...).losesKeys(p, causes...)
+}
+
+// losesKeys credits f with the missing keys that have the given causes.
+func (f *finding) losesKeys(p *pass, causes ...keyspace.LossCause) *finding {
+	for _, c := range p.missedOn(metric.KeysMissing) {
+		f.credit(c, fraction(p.KeysLostBy(causes...), float64(p.MissingKeys())))
+	}
+	return f
+}
+
+// losesBuffered credits f with a number of writes that were lost in the clients' buffers.
+func (f *finding) losesBuffered(p *pass, writes float64) *finding {
+	return f.accountsFor(p, fraction(writes, p.s.Cost.LostWrites), metric.About(metric.AboutDataLoss)...).
+		accountsFor(p, fraction(writes, float64(p.cl.Buffered.Lost())), metric.BufferLost)
+}
+
 // detectFailedFlush reports the buffered writes that running processes did not deliver.
 func detectFailedFlush(p *pass) {
 	b, c := p.cl.Buffered, &p.cl.Config.Client
@@ -147,7 +160,7 @@ func detectFailedFlush(p *pass) {
 		p.reportLoss(nil, "flushes fail with errors such as %s, and the clients drop %s",
 			status.String(), count("writes", failed, "buffered write")).
 			setting(c.Retries == 0, "client.retries", "with client.retries 0, a failed flush is not sent again").
-			waitsForever(p).
+			waitsForever(p).losesBuffered(p, float64(failed)).
 			Weight = fraction(float64(failed), p.started())
 	}
 }
@@ -181,7 +194,7 @@ func detectEmptyRestart(p *pass) {
 			if event != nil {
 				f.Subjects = append(f.Subjects, eventRef(event.Name))
 			}
-			f.Weight = 1 / float64(p.cl.Shape.Primaries)
+			f.losesWrites(p, keyspace.Replaced, keyspace.Erased).Weight = 1 / float64(p.cl.Shape.Primaries)
 			return
 		}
 	}
@@ -227,14 +240,12 @@ func detectResyncLoop(p *pass) {
 	if overflows || timesOut {
 		severity = result.Degraded
 	}
-	p.report(severity, refs(p.nodeRef(i)), "%s needs %s%s",
+	p.report(severity, p.highestNodes(func(i int) float64 { return resyncs[i] }), "%s needs %s%s",
 		p.name(i), count("resyncs", most, "full resync"), others(similar)).
 		add(overflows, ", and its replication buffer exceeds client-output-buffer-limit").
 		add(timesOut && !overflows, ", and its link exceeds repl-timeout").
 		setting(overflows, "node.client_output_buffer_limit_replica",
 			"the client-output-buffer-limit for replicas is %s", bufferLimit(n.ReplicaBufferHard, n.ReplicaBufferSoft)).
 		setting(timesOut, "node.repl_timeout", "the replication timeout (repl-timeout) is %s", n.ReplTimeout).
-		setting(p.s.Accounting.Fault == nil, "node.repl_backlog_size",
-			"the backlog (repl-backlog-size) is %s, and a replica that misses more than that needs a full resync",
-			size("bytes", float64(cmp.Or(n.ReplBacklogSize, p.cl.Behavior.Backlog))))
+		backlogSize(p, p.s.Accounting.Fault == nil)
 }

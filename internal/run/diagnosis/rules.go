@@ -5,10 +5,21 @@
 // the diagnostics of several seeds by rule, and [Conclude] relates them to a result's SLOs.
 //
 // Causes come from accounting rather than from symptoms. The simulator records why every operation
-// failed, where the slow ones waited, and what every main thread and network interface was used for.
-// A diagnostic's weight is its measured share of that harm. Diagnostics are ordered by severity and
-// weight, with causes before their symptoms, and those that explain a missed SLO before the others.
-// If the evidence explains nothing, the diagnostic is [Unknown].
+// failed and every read missed, where the slow operations waited, and what every main thread and network
+// interface was used for. Each missed SLO has an account, in which a finding is credited with its measured share
+// of the miss. The findings explain the SLO only if they together account for most of it. Otherwise the SLO goes
+// to a finding of the rule "unknown", which says what was measured and where. Diagnostics that explain a missed
+// SLO come first. The rest of the order is by severity and weight, with causes before their symptoms.
+//
+// For example, a run misses "p99 < 5ms" and "misses == 0":
+//
+//   - Its slowest 1% of the operations spend 90% of their time waiting for primary 0, in a busy period that a fork
+//     fills. The rule "fork" is credited with 0.9 of the first SLO, and so explains it. If they had instead spent 70%
+//     of their time in a network that no rule finds fault with, the fork would account for 0.3, and "unknown"
+//     would lead: "the slowest 1% of the operations spend 70% of their time in the network, and the cause was
+//     not found".
+//   - Of its 1,000 misses, 950 are on replicas for keys that have moved, and 50 are for evicted keys. The rule
+//     "replica-misses" explains the second SLO. The rule "eviction" still reports its finding, but without that SLO.
 package diagnosis
 
 import (
@@ -19,7 +30,6 @@ import (
 	"hotslot/internal/patch"
 	"hotslot/internal/rule"
 	"hotslot/internal/run/collect"
-	"hotslot/internal/text"
 	"hotslot/result"
 	"hotslot/sim/checker"
 	"hotslot/sim/cluster"
@@ -39,17 +49,14 @@ type Rule struct {
 	// about different things. A cause takes on the severity, weight and SLOs of its symptoms.
 	Explains []result.Rule
 
-	// Metrics holds the metrics that the problem makes worse. A diagnostic explains
-	// the missed SLOs on them. SLOs on latency and errors are attributed by [delay] and [tally] instead.
+	// Metrics holds the metrics that measure the problem itself, and not those that it merely can make worse.
+	// A finding accounts for a miss on them if it is about the place where that was measured; see [pass.site].
+	// A rule that has only a part in a metric credits its findings with their share instead.
 	Metrics []metric.ID
 
 	// Indicator is the metric by which to rank the strategies if the problem leads the report. It is optional,
 	// and replaces the usual one of the Area. It must be a compared metric, or one that package ranking measures.
 	Indicator metric.ID
-
-	// Setting, if it is set, determines those metrics even when nothing is wrong. A diagnostic that only reports a
-	// missed SLO on them names it.
-	Setting result.Contributor
 
 	// Failures lists the causes of failed operations that the rule reports; see [pass.failures].
 	Failures []checker.Cause
@@ -130,7 +137,15 @@ type finding struct {
 	// findings explain more than a slight share, they get the severity and SLOs of that delay.
 	delay float64
 
-	// reach limits that share and those SLOs. It is nil if any operation can meet the finding.
+	// relief is the share of the delay that would go away without the finding, where that is more than its own
+	// share: a queue vanishes when a part of the work does.
+	relief float64
+
+	shares map[string]float64 // by expression, the share of each missed SLO that it accounts for
+
+	interrupts reach // for a fault, the operations that start while it lasts
+
+	// reach limits its share of the delay. It is nil if any operation can meet the finding.
 	reach reach
 
 	// These fields are set by [thread.blame].
@@ -144,7 +159,8 @@ type finding struct {
 	// set it, which rules out cycles.
 	reverses bool
 
-	explains []result.Rule // further symptoms, which the rule has only in this case
+	explains  []result.Rule // further symptoms, which the rule has only in this case
+	symptomOf result.Rule   // a further cause, which the rule has only in this case
 }
 
 // Detect applies all rules to one run, whose summary is s, and stores what they find in
@@ -154,7 +170,8 @@ func Detect(run *collect.Run, s *result.Strategy, slos []result.Condition) {
 	scopes := []result.Quantity{{}} // the whole run, followed by the windows of the missed SLOs
 	missed := [][]result.Condition{nil}
 	for _, c := range slos {
-		if _, _, separate := run.NeedsSeparateRun(c.Quantity); separate || !c.IsExceededBy(run.Value(c.Quantity)) {
+		_, _, separate := run.NeedsSeparateRun(c.Quantity)
+		if separate || c.Quantity.Metric == metric.Findings || !c.IsExceededBy(run.Value(c.Quantity)) {
 			continue
 		}
 		scope := result.Quantity{Window: c.Quantity.Window, OutsideOutages: c.Quantity.OutsideOutages}
@@ -198,9 +215,10 @@ func examine(
 		p.rule.detect(p)
 		p.attribute(p.found[first:])
 	}
-	p.coverLoss()
-	p.coverSLOs()
+	p.attributeWaitsInFaults()
+	unexplained := p.settle()
 	p.linkSymptoms()
+	p.reportUnexplained(unexplained)
 	return p
 }
 
@@ -219,7 +237,8 @@ func (p *pass) report(severity result.Severity, subjects []result.Ref, format st
 	f := &finding{
 		rule: r,
 		Diagnostic: result.Diagnostic{Rule: r.Name, Title: r.Title, Area: r.Area, Principle: r.Principle,
-			Strains: rule.Strains(r.Name), Severity: severity, Seeds: 1, Subjects: subjects, Draft: say(format, args...)},
+			Strains: rule.Strains(r.Name), Severity: severity, Seeds: 1, Subjects: subjects,
+			Draft: say(format, args...)},
 	}
 	p.found = append(p.found, f)
 	return f
@@ -249,101 +268,6 @@ func (f *finding) also(cond bool, path patch.Path) *finding {
 	return f
 }
 
-// attribute gives the findings of the running rule the SLOs that they explain, and their part of
-// the harm that slow operations do. A finding without weight or effect explains no SLO.
-func (p *pass) attribute(found []*finding) {
-	p.limitToReach(found)
-	total := 0.0
-	for _, f := range found {
-		total += f.delay
-	}
-	for _, f := range found {
-		if f.Weight > 0 || f.Severity >= result.Minor {
-			f.SLOs = union(f.SLOs, p.missedOn(p.rule.Metrics...))
-		}
-		// The test is on the sum, because a rule that finds the same fault on many nodes divides its share among them.
-		if d := &p.delay; d.matters() && total >= slight && f.delay > 0 {
-			switch weight := float64(min(1, f.delay) * d.scale); {
-			case f.Severity == result.Failing && d.severity == result.Failing:
-				// Both weights are shares of the operations that fail, so they add up.
-				f.Weight = min(1, f.Weight+weight)
-			case f.Severity < result.Failing && (d.severity >= f.Severity || len(d.slos) > 0):
-				// The finding is now ranked by the delay. Its own weight, such as a utilization, is on another scale.
-				f.Weight = weight
-			}
-			f.Severity, f.SLOs = max(f.Severity, d.severity), union(f.SLOs, p.movable(d.slos, f, found))
-			d.explained += f.delay
-		}
-	}
-}
-
-// missedOn returns the missed SLOs on the given metrics.
-func (p *pass) missedOn(metrics ...metric.ID) (exprs []string) {
-	for _, c := range p.missed {
-		if slices.Contains(metrics, c.Quantity.Metric) {
-			exprs = append(exprs, c.Expr)
-		}
-	}
-	return exprs
-}
-
-// wanted reports whether the run misses an SLO on one of the running rule's metrics. A rule then
-// reports what it would otherwise consider harmless.
-func (p *pass) wanted() bool { return len(p.missedOn(p.rule.Metrics...)) > 0 }
-
-// coverLoss reports lost writes as having an unknown cause if no finding is severe enough to explain them.
-func (p *pass) coverLoss() {
-	if p.s.Cost.LostWrites > 0 &&
-		!slices.ContainsFunc(p.found, func(f *finding) bool { return f.Severity >= result.Failing }) {
-		p.rule = lookup(rule.Unknown)
-		p.reportLoss(nil, "the cause of the lost writes is unknown")
-	}
-}
-
-// coverSLOs reports each missed SLO that no finding explains. If its metric belongs to a single
-// rule, the finding is that rule's, and otherwise the cause is unknown.
-func (p *pass) coverSLOs() {
-	for _, c := range p.missed {
-		if slices.ContainsFunc(p.found, func(f *finding) bool { return slices.Contains(f.SLOs, c.Expr) }) {
-			continue
-		}
-		owners := slices.DeleteFunc(slices.Clone(registry), func(r *Rule) bool {
-			return !slices.Contains(p.missedOn(r.Metrics...), c.Expr)
-		})
-		p.rule = lookup(rule.Unknown)
-		if len(owners) == 1 {
-			p.rule = owners[0]
-		} else if c.Quantity.Topic == metric.AboutThroughput {
-			p.blameBottleneck(c) // That is a better explanation than the value.
-			continue
-		}
-		info := c.Quantity.Metric.Info()
-		value := "never reached"
-		if v := p.Value(c.Quantity); text.Finite(v) {
-			value = text.UnitOf(string(info.Unit)).Short(v)
-		}
-		f := p.report(result.Info, nil, "%s (%s) is %s", c.Quantity, info.Description, value)
-		f.setting(p.rule.Setting.Path != "", p.rule.Setting.Path, "%s", p.rule.Setting.Message).SLOs = []string{c.Expr}
-	}
-}
-
-// blameBottleneck makes the most harmful finding explain c, a limit on throughput, if clients can notice it and the
-// offered load is not simply too low.
-func (p *pass) blameBottleneck(c result.Condition) {
-	load := c.Quantity // with its window and workload
-	load.Metric = metric.OfferedLoad
-	offered := p.Value(load) // 0 for a closed loop
-	isOutOfReach := c.Quantity.Metric == metric.Throughput && !p.s.IsClosedLoop() &&
-		offered > 0 && offered < float64(c.Low)
-	if len(p.found) == 0 || isOutOfReach {
-		return
-	}
-	f := slices.MinFunc(p.found, func(a, b *finding) int { return compareDiagnostics(a.Diagnostic, b.Diagnostic) })
-	if f.Severity >= result.Minor {
-		f.SLOs = append(f.SLOs, c.Expr)
-	}
-}
-
 // lookup returns the rule with the given name, which must exist.
 func lookup(name result.Rule) *Rule {
 	return registry[slices.IndexFunc(registry, func(r *Rule) bool { return r.Name == name })]
@@ -357,7 +281,7 @@ func (p *pass) linkSymptoms() {
 		for _, c := range p.found {
 			harmful := c.Severity >= result.Minor || len(c.SLOs) > 0
 			explains := slices.Contains(c.rule.Explains, symptom.Rule) || slices.Contains(c.explains, symptom.Rule) ||
-				c.reverses && slices.Contains(symptom.rule.Explains, c.Rule)
+				c.Rule == symptom.symptomOf || c.reverses && slices.Contains(symptom.rule.Explains, c.Rule)
 			ranksFirst := causeOf[symptom] == nil || compareDiagnostics(c.Diagnostic, causeOf[symptom].Diagnostic) < 0
 			if harmful && !symptom.independent && explains && related(c, symptom) && ranksFirst {
 				causeOf[symptom] = c
@@ -382,15 +306,16 @@ func related(a, b *finding) bool {
 	if a.Area == result.MainThread && b.Area == result.MainThread {
 		compared = append(compared, []result.RefKind{result.WorkloadRef})
 	}
-	for _, kinds := range compared {
-		other := func(r result.Ref) bool { return !slices.Contains(kinds, r.Kind) }
-		x, y := slices.DeleteFunc(slices.Clone(a.Subjects), other), slices.DeleteFunc(slices.Clone(b.Subjects), other)
-		if len(x) > 0 && len(y) > 0 &&
-			!slices.ContainsFunc(x, func(r result.Ref) bool { return slices.Contains(y, r) }) {
-			return false
-		}
-	}
-	return true
+	return !slices.ContainsFunc(compared, func(kinds []result.RefKind) bool {
+		return areDisjoint(a.Subjects, b.Subjects, kinds...)
+	})
+}
+
+// areDisjoint reports whether both a and b have subjects of the given kinds, but none of them in common.
+func areDisjoint(a, b []result.Ref, kinds ...result.RefKind) bool {
+	other := func(r result.Ref) bool { return !slices.Contains(kinds, r.Kind) }
+	x, y := slices.DeleteFunc(slices.Clone(a), other), slices.DeleteFunc(slices.Clone(b), other)
+	return len(x) > 0 && len(y) > 0 && !slices.ContainsFunc(x, func(r result.Ref) bool { return slices.Contains(y, r) })
 }
 
 // union returns the elements of a, followed by those of b that a lacks.

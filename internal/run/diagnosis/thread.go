@@ -39,6 +39,7 @@ type thread struct {
 	caught    float64 // estimated number of operations that the long busy periods delay
 	waiting   float64 // the same, with each operation weighted by the length of its period
 	share     float64 // the thread's share of the delay
+	held      float64 // in a window, the share of the slow operations that its busy periods have held up
 	missesSLO bool    // it has no share of the delay, but would miss the latency SLO on its own
 	claimed   float64 // sum of the weights that rules have found on this thread
 }
@@ -80,8 +81,16 @@ func (p *pass) findThreads() (all []*thread) {
 	}
 	for i, t := range candidates {
 		delaysMany := t.waiting > 0 && t.waiting >= slight*candidates[0].waiting
-		if i == 0 || t.busy >= saturated || delaysMany { // Even a healthy run reports the profile of one thread.
+		exceedsLimit := slices.ContainsFunc(p.missedOn(cpuMetrics...), func(c result.Condition) bool {
+			return slices.Index(p.site(c.Quantity), p.nodeRef(t.node)) == 0
+		})
+		if i == 0 || t.busy >= saturated || delaysMany || exceedsLimit {
+			// Even a healthy run reports the profile of one thread.
 			t.share = float64(part * fraction(t.waiting, waiting))
+			if p.Window != nil && isOneLongWait {
+				// Where a window's operations waited is only an estimate from the whole run, but this is not.
+				t.held = fraction(t.waiting, max(waiting, d.operations))
+			}
 			t.load()
 			all = append(all, t)
 		}
@@ -132,6 +141,9 @@ func (p *pass) threadsWithPeriods(long time.Duration) (all []*thread, caught flo
 		}
 		for _, period := range t.periods {
 			t.caught += max(float64(period.Commands), float64(served*period.Length().Seconds()))
+			if served == 0 && t.busy >= saturated { // The node may be blocked for so long that it executes nothing.
+				t.caught += p.Exposed(p.delay.scope, []int{i}, []collect.Interval{{From: period.From, To: period.To}})
+			}
 			squares += float64(period.Length().Seconds() * min(period.Length(), p.delay.latency).Seconds())
 		}
 		if p.delay.matters() && t.busy >= saturated && served > 0 { // a closed loop or a pool leaves brief gaps
@@ -466,9 +478,8 @@ func (t *thread) blame(weight float64, match func(*work) bool, subjects []result
 		alike := f.blocks == blocks && amount >= (1-notable)*f.amount && amount <= (1+notable)*f.amount
 		if f.rule == t.rule && f.threads > 0 && alike &&
 			slices.Equal(f.Subjects[:len(f.Subjects)-f.threads], subjects) {
-			t.claimed, f.delay = t.claimed+weight, f.delay+float64(t.share*weight)
-			f.Subjects, f.threads = append(f.Subjects, t.nodeRef(t.node)), f.threads+1
-			f.reach = f.reach.plus(t.reach())
+			t.extend(f, weight)
+			f.threads++
 			return new(finding)
 		}
 	}
@@ -499,19 +510,63 @@ func (t *thread) conclude(weight float64, subjects []result.Ref, format string, 
 	} else if t.isSkewed() {
 		severity = result.Minor
 	}
-	t.claimed += weight
 	f := t.report(severity, append(slices.Clip(subjects), t.nodeRef(t.node)), format, args...)
-	f.Weight, f.delay, f.Period = float64(weight*t.busy), float64(t.share*weight), t.period()
-	f.reach = t.reach()
+	f.Weight, f.Period, f.reach = float64(weight*t.busy), t.period(), t.reach()
+	t.claim(f, weight)
+	if severity > result.Info {
+		f.limitsThroughput(t.pass, t.relief(weight))
+	}
 	if t.missesSLO {
 		// The thread is a further reason for the miss. Its lower weight keeps it behind the threads that have the
 		// delay.
-		f.SLOs, f.Weight = t.movable(t.delay.latencySLOs, f, []*finding{f}), float64(slight*f.Weight)
+		f.Weight = float64(slight * f.Weight)
+		for _, c := range t.missed {
+			if c.Quantity.IsLatency() && !t.hasNoLatency(c) && t.canMove(f, c.Quantity, []*finding{f}) {
+				f.credit(c, t.relief(weight))
+			}
+		}
 	}
 	if t.share == 0 && t.onlyReplicates() {
 		f.Weight = float64(slight * f.Weight) // It ranks behind the primary whose writes keep it busy.
 	}
 	return f
+}
+
+// extend adds work of the given weight on t to f, a finding about another thread.
+func (t *thread) extend(f *finding, weight float64) {
+	f.Subjects, f.reach = append(f.Subjects, t.nodeRef(t.node)), f.reach.plus(t.reach())
+	t.claim(f, weight)
+}
+
+// claim gives f the part that work of the given weight has in the thread's delay and utilization.
+func (t *thread) claim(f *finding, weight float64) {
+	t.claimed += weight
+	f.delay += float64(t.share * weight)
+	f.relief += float64(max(t.share, t.held) * t.relief(weight))
+	if t.episodic { // The weight is then that of the periods alone.
+		weight = float64(weight * fraction(t.timeIn(), t.length*t.Utilization(t.node)))
+	}
+	t.accountForUtilization(f, weight)
+}
+
+// accountForUtilization credits f, which takes a share of the thread's busy time, with the part of the excess over each
+// limit on the thread's utilization that this makes up.
+func (t *thread) accountForUtilization(f *finding, share float64) {
+	for _, c := range t.missedOn(cpuMetrics...) {
+		if c.IsUpperBound() && slices.Contains(t.site(c.Quantity), t.nodeRef(t.node)) {
+			value := t.Value(c.Quantity)
+			f.credit(c, max(share/significant, fraction(share*value, value-float64(c.Low))))
+		}
+	}
+}
+
+// relief returns the share of the wait for the thread that would go away without work of the given weight. A backlog
+// shrinks in proportion to the work, but a steady queue is gone once the thread has enough headroom.
+func (t *thread) relief(weight float64) float64 {
+	if t.episodic {
+		return weight
+	}
+	return min(1, weight/significant)
 }
 
 // onlyReplicates reports whether t is the thread of a replica that no request waits for.

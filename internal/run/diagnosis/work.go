@@ -14,6 +14,7 @@ import (
 	"hotslot/sim/client"
 	"hotslot/sim/clientstats"
 	"hotslot/sim/fault"
+	"hotslot/sim/keyspace"
 	"hotslot/sim/operator"
 	"hotslot/sim/pubsub"
 	"hotslot/sim/serverstats"
@@ -32,10 +33,9 @@ var (
 		Doc: "resizing hash tables and other periodic tasks occupy a node"}), onWork(serverstats.Cron, nil))
 
 	_ = define(threadRule(Rule{
-		Name:    rule.Replication,
-		Title:   "replication",
-		Metrics: []metric.ID{metric.ReplicationLagMax},
-		Doc:     "feeding replicas, or applying a primary's stream, occupies a node",
+		Name:  rule.Replication,
+		Title: "replication",
+		Doc:   "feeding replicas, or applying a primary's stream, occupies a node",
 	}), onWork(serverstats.Replication, nil))
 
 	_ = define(threadRule(Rule{Name: rule.Monitor, Title: "MONITOR",
@@ -46,23 +46,17 @@ var (
 		Name:    rule.ClusterBus,
 		Title:   "the cluster bus",
 		Metrics: metric.About(metric.AboutBus),
-		Setting: pingInterval,
 		Doc:     "gossip, and messages that PUBLISH copies to every node, occupy a node",
-	}),
-		onWork(serverstats.ClusterBus, func(t *thread, f *finding) {
-			f.add(t.broadcasts(), "; the bus copies every PUBLISH to every node").
-				setting(!t.broadcasts(), pingInterval.Path, "%s", pingInterval.Message)
-		}))
+	}), detectClusterBus)
 
 	_ = define(threadRule(Rule{Name: rule.FanOut, Title: "pub/sub fan-out",
 		Doc: "delivering published messages to subscribers occupies a node"}),
 		onWork(serverstats.FanOut, describeFanOut))
 
 	_ = define(threadRule(Rule{
-		Name:    rule.Fork,
-		Title:   "forking",
-		Metrics: []metric.ID{metric.MemoryCOWMax},
-		Doc:     "forking for a snapshot blocks a node",
+		Name:  rule.Fork,
+		Title: "forking",
+		Doc:   "forking for a snapshot blocks a node",
 		Principle: "A server forks to write a snapshot. Forking copies the page table, " +
 			"which blocks the server for about 10 ms per GiB of data.",
 	}),
@@ -89,13 +83,25 @@ var (
 
 	// A failover that a stall sets off is also a matter of the failure timeout, so it is not listed
 	// as a symptom.
-	_ = define(Rule{Name: rule.Stall, Title: "a stall", Area: result.MainThread, Metrics: cpuMetrics,
+	_ = define(Rule{Name: rule.Stall, Title: "a stall", Area: result.MainThread,
 		Explains:  []result.Rule{rule.RetryStorm, rule.QueueBacklog, rule.ClientBacklog, rule.LostMessages},
 		Doc:       "a scenario event, such as a stall or a slow command, blocks a node",
 		Principle: singleThreaded + ", so all other commands wait while it is blocked."},
 		onWork(serverstats.InjectedStalls, func(t *thread, f *finding) { f.timeout(t.pass) }, fault.DoStall,
 			fault.DoSlowCommand, fault.DoFork))
 )
+
+func detectClusterBus(p *pass) {
+	describe := func(f *finding) {
+		f.add(p.broadcasts(), "; the bus copies every PUBLISH to every node").
+			setting(!p.broadcasts(), "cluster.node_timeout",
+				"each node pings every other at least twice per node timeout (cluster.node_timeout)")
+	}
+	onWork(serverstats.ClusterBus, func(_ *thread, f *finding) { describe(f) })(p)
+	for _, f := range p.reportMeasured("the cluster bus has too much traffic", p.rule.Metrics...) {
+		describe(f)
+	}
+}
 
 // describeFlush adds that the flush is undone if a replica replaces the node before it receives the command.
 func describeFlush(t *thread, f *finding) {
@@ -345,6 +351,9 @@ func detectTopologyQueries(p *pass) {
 		}
 	})(p)
 	p.reportRefreshLock()
+	for _, f := range p.reportMeasured("clients ask for the slot map too often", p.rule.Metrics...) {
+		describe(f)
+	}
 	if !c.Stateless || p.cl.Proxy != nil {
 		return
 	}
@@ -424,7 +433,7 @@ var (
 		Title:     "CPU throttling",
 		Area:      result.HostCPU,
 		Explains:  slowNodeSymptoms,
-		Metrics:   slices.Concat(cpuMetrics, metric.About(metric.AboutCPULimit, metric.AboutThrottling)),
+		Metrics:   metric.About(metric.AboutCPULimit, metric.AboutThrottling),
 		Indicator: metric.CPULimitUtilizationMax,
 		Doc:       "a node uses up its container's CPU quota",
 		Principle: "A container that has used its CPU quota is stopped until the next period begins, " +
@@ -436,21 +445,21 @@ var (
 		Title:     "too few cores",
 		Area:      result.HostCPU,
 		Explains:  slowNodeSymptoms,
-		Metrics:   slices.Concat(cpuMetrics, metric.About(metric.AboutCores)),
+		Metrics:   metric.About(metric.AboutCores),
 		Indicator: metric.CoresUtilizationMax,
 		Doc:       "threads or nodes compete for too few cores",
 	}, detectCoreContention)
 )
 
-// withheld returns the share of the delay that is due to the host keeping threads from running. That is
-// not work, so even a slight share of a thread's time counts.
-func (p *pass) withheld(c serverstats.Category) (share float64) {
+// withheld returns the threads that the host keeps from running, with the weight of that. It is not work, so even a
+// slight share of a thread's time counts.
+func (p *pass) withheld(c serverstats.Category) (threads []*thread, weights []float64) {
 	for _, t := range p.threads {
 		if weight := t.weigh(func(w *work) bool { return w.Category == c }); weight >= slight {
-			t.claimed, share = t.claimed+weight, share+float64(t.share*max(weight, significant))
+			threads, weights = append(threads, t), append(weights, weight)
 		}
 	}
-	return share
+	return threads, weights
 }
 
 // highest returns the node with the highest value, that value, and the number of other nodes whose
@@ -471,19 +480,29 @@ func (p *pass) highest(value func(int) float64) (node int, most float64, similar
 
 // reportHost reports a limit of the host if it delays clients or is nearly reached.
 func (p *pass) reportHost(node int, c serverstats.Category, nearLimit bool, format string, args ...any) *finding {
-	share, severity := p.withheld(c), result.Info
-	// Any work can miss an SLO on cpuMetrics, so only the metrics that follow them point to the host.
-	hostMetrics := p.rule.Metrics[len(cpuMetrics):]
+	threads, weights := p.withheld(c)
+	var share, relief float64
+	for i, t := range threads {
+		t.claimed += weights[i]
+		share, relief = share+float64(t.share*max(weights[i], significant)), relief+t.share
+	}
+	severity := result.Info
 	if nearLimit {
 		severity = p.nearLimit()
-	} else if share == 0 && len(p.missedOn(hostMetrics...)) == 0 {
+	} else if share == 0 && !p.wanted() {
 		return new(finding)
 	}
 	n := &p.s.Nodes[node]
 	f := p.report(severity, refs(p.nodeRef(node)), format, args...).add(n.OtherThreads >= notable,
 		"; fork children, I/O threads or background threads use %s of its CPU time",
 		percent("other_threads", n.OtherThreads))
-	f.Weight, f.delay = max(n.Quota, n.Cores), share
+	f.Weight, f.delay, f.relief = max(n.Quota, n.Cores), share, relief
+	for i, t := range threads {
+		t.accountForUtilization(f, weights[i])
+	}
+	if nearLimit {
+		f.limitsThroughput(p, 1)
+	}
 	return f
 }
 
@@ -534,10 +553,8 @@ var (
 		Metrics: []metric.ID{
 			metric.MigrationBlockSource,
 			metric.MigrationBlockTarget,
-			metric.MigrationFailed,
 			metric.AskCount,
 			metric.TryAgainCount,
-			metric.SlotsOpen,
 		},
 		Doc: "moving slots blocks a node, slows operations down, makes them fail or loses keys",
 	}), detectMigration)
@@ -566,7 +583,7 @@ func detectSlowMigration(p *pass) {
 	}
 	f := p.report(result.Info, refs(eventRef(m.Event)), "event %s takes %s to move %s with %s", m.Event,
 		duration("duration", micros(p.durationOf(m))), count("slots", m.Moved, "slot"), size("bytes", float64(m.Bytes)))
-	f.SLOs = p.missedOn(p.rule.Metrics...)
+	f.accountsFor(p, 1, p.rule.Metrics...)
 	f.add(m.Ended == sim.Never, ", and has not finished")
 	for _, e := range p.cl.Config.Events {
 		f.add(e.Name == m.Event && !e.Tool.Atomic, ": it makes %s, for %s and up to %s at a time",
@@ -625,7 +642,8 @@ func detectMigration(p *pass) {
 		p.noteUnknownNodes(failed)
 	}
 	if p.cl.History.LostWrites > 0 && p.s.Accounting.Fault == nil && p.promotions == nil {
-		p.reportLoss(event, "keys are lost while event %s migrates slots", m.Event)
+		p.reportLoss(event, "keys are lost while event %s migrates slots", m.Event).
+			losesWrites(p, keyspace.Migrated, keyspace.Dropped)
 	}
 	// A migration can slow operations down without occupying a thread: through its redirects, and by pausing the
 	// clients.
@@ -642,10 +660,7 @@ func detectMigration(p *pass) {
 			f.delay += d.parts.Queue + d.blind
 		}
 	}
-}
-
-// pingInterval is the setting that determines how much gossip there is.
-var pingInterval = result.Contributor{
-	Path:    "cluster.node_timeout",
-	Message: "each node pings every other at least twice per node timeout (cluster.node_timeout)",
+	for _, f := range p.reportMeasured("event "+m.Event+" migrates slots", p.rule.Metrics...) {
+		f.Subjects = union(f.Subjects, event)
+	}
 }

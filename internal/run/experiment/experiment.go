@@ -170,7 +170,7 @@ func (e *experiment) prepare(ctx context.Context) error {
 		e.options.Keys = workloads.NewCache()
 	}
 	for _, s := range e.scenario.Strategies {
-		p := &runSpec{strategy: s, quantities: e.requiredQuantities(s.Name), slos: statedSLO(e.scenario, s.Name)}
+		p := &runSpec{strategy: s, quantities: e.requiredQuantities(s.Name), slos: objectivesOf(e.scenario, s.Name)}
 		p.build = sync.OnceValues(func() (*runSpec, error) { return newRunSpec(s, p.quantities, e.options.Keys) })
 		e.specs = append(e.specs, p)
 		e.samples = append(e.samples, make([]*sample, e.scenario.Seeds))

@@ -3,6 +3,7 @@ package experiment
 import (
 	"context"
 	"fmt"
+	"slices"
 	"time"
 
 	"hotslot/internal/run/collect"
@@ -37,7 +38,9 @@ func Start(s *scenario.Scenario, strategy string, seed uint64) (*Simulation, err
 			if err != nil {
 				return nil, err
 			}
-			run := &Simulation{runSpec: p, strategy: st, slos: statedSLO(s, st.Name)}
+			// The default objectives, such as the time to recover, are about a finished run.
+			stated := slices.DeleteFunc(objectivesOf(s, st.Name), func(c result.Condition) bool { return c.IsDefault })
+			run := &Simulation{runSpec: p, strategy: st, slos: stated}
 			run.cluster, run.workloadOf = p.assemble(seed, nil, nil)
 			return run, nil
 		}

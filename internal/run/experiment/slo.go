@@ -10,12 +10,10 @@ import (
 	"hotslot/result"
 )
 
-// statedSLO returns the objectives that the scenario states for the named strategy, without the defaults.
-func statedSLO(s *scenario.Scenario, strategy string) (all []result.Condition) {
+// objectivesOf returns the objectives of the named strategy, including the defaults.
+func objectivesOf(s *scenario.Scenario, strategy string) (all []result.Condition) {
 	for _, t := range s.SLOOf(strategy) {
-		if !t.IsDefault {
-			all = append(all, t.Condition)
-		}
+		all = append(all, t.Condition)
 	}
 	return all
 }
@@ -28,10 +26,7 @@ func (e *experiment) judgeSLO(s *result.Strategy, settings *scenario.Settings, p
 	// The time that the runs need in all and for their events, in seconds since their start.
 	until, lastEvent := 0.0, 0.0
 	if !e.scenario.IsExcerpt() {
-		var objectives []result.Condition
-		for _, t := range e.scenario.SLOOf(s.Name) {
-			objectives = append(objectives, t.Condition)
-		}
+		objectives := objectivesOf(e.scenario, s.Name)
 		for _, u := range s.Accounting.Unfinished {
 			if !u.Matters(objectives) {
 				continue

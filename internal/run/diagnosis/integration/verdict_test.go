@@ -35,6 +35,7 @@ func TestVerdicts(t *testing.T) {
 		}
 		checkAccounts(t, &r.Strategies[0])
 		checkSettings(t, &r.Strategies[0])
+		checkMissesAreExplained(t, &r.Strategies[0])
 	})
 }
 
