@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"hotslot/internal/scenario"
 	"hotslot/result"
 	"hotslot/sim/slots"
 )
@@ -45,7 +46,6 @@ var effectClaims = []claim{
 	}},
 	{`growing backlog of #`, func(f *facts) []bounds { return []bounds{about(f.Client.Queued, 0.005)} }},
 	{`try --duration \S+`, func(*facts) []bounds { return nil }}, // a suggestion
-	{`no single cause`, func(*facts) []bounds { return nil }},    // not a claim about the cluster
 	{`the slowest 1% of the operations spend # of their time`, func(f *facts) []bounds {
 		b := f.Breakdown.Slowest
 		all := []float64{b.Client, b.Network, b.Queue, b.Execution, b.Redirect, b.Proxy}
@@ -380,6 +380,10 @@ func (f *facts) shareOfFull(total float64) []bounds {
 
 var clientClaims = []claim{
 	{`client processes are at # CPU`, func(f *facts) []bounds { return is(f.Client.Utilization) }},
+	{`workload ~, which uses # keys per operation`, func(f *facts) []bounds {
+		i := slices.IndexFunc(f.settings.Workloads, func(w scenario.Workload) bool { return w.Name == f.names[0] })
+		return is(float64(max(f.settings.Workloads[i].Size, f.settings.Workloads[i].KeysPerCommand)))
+	}},
 	{`clients are at only # CPU`, func(f *facts) []bounds { return is(f.Client.Utilization) }},
 	{`# of the operations wait for a connection`, func(f *facts) []bounds {
 		return []bounds{about(f.Client.PoolWaits, 0.05)}

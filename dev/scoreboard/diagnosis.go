@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"hotslot/internal/rule"
 	"hotslot/reports"
 	"hotslot/result"
 )
@@ -24,7 +25,8 @@ func CheckDiagnosis(_ context.Context, c *Case) (Grade, error) {
 	if miss != "" && cause != nil {
 		lines = append(lines, fmt.Sprintf("(%s, %v: %v)", cause.Rule, cause.Severity, cause.Subjects))
 	}
-	return Grade{Miss: miss, Answer: strings.Join(lines, "\n    ")}, nil
+	notFound := cause != nil && cause.Rule == rule.Unknown
+	return Grade{Miss: miss, Answer: strings.Join(lines, "\n    "), NotFound: notFound}, nil
 }
 
 // CheckVerdict is a stricter [Check] of the whole verdict. Besides a right first line, it requires

@@ -25,6 +25,8 @@ type Grade struct {
 	// measurements, because a case is shrunk for as long as Miss stays the same.
 	Miss   string
 	Answer string // what the program said, for a reader to look at
+
+	NotFound bool // the answer leads with a cause that was not found
 }
 
 // Options selects the cases for [Score].
@@ -82,7 +84,8 @@ func (b Scoreboard) Misses() Scoreboard {
 	return slices.DeleteFunc(slices.Clone(b), func(e Entry) bool { return e.Miss == "" })
 }
 
-// String returns a table with the score of each kind, and the total for the cases with faults.
+// String returns a table with the score of each kind, the total for the cases with faults, and the number of
+// causes that were not found.
 func (b Scoreboard) String() string {
 	var out strings.Builder
 	w := tabwriter.NewWriter(&out, 0, 0, 2, ' ', 0)
@@ -98,6 +101,11 @@ func (b Scoreboard) String() string {
 	}
 	row("all faults", func(kind string) bool { return kind != Healthy })
 	w.Flush()
+	if judged := slices.DeleteFunc(slices.Clone(b), func(e Entry) bool { return e.Skipped }); len(judged) > 0 {
+		all := len(judged)
+		notFound := len(slices.DeleteFunc(judged, func(e Entry) bool { return !e.NotFound }))
+		fmt.Fprintf(&out, "\nThe cause was not found in %d of %d cases.\n", notFound, all)
+	}
 	return out.String()
 }
 
