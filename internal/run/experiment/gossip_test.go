@@ -59,6 +59,9 @@ func eventOf(act fault.Action, node string) string {
 	if act.Do == "scale-out" {
 		values["node"] = `"added 0"`
 	}
+	if act.Do == fault.DoCrashClient {
+		values["node"] = `"clients"`
+	}
 	text := fmt.Sprintf("[event.k]\nat = \"50ms\"\ndo = %q\n", act.Do)
 	for _, key := range act.Settings {
 		if values[key] != "" {
