@@ -10,6 +10,7 @@ import (
 	"path/filepath"
 	"reflect"
 	"slices"
+	"sync"
 	"sync/atomic"
 
 	"hotslot/internal/system/outdir"
@@ -22,11 +23,14 @@ import (
 // metrics that thresholds need. Editing a title, a comment or a threshold's limit
 // therefore reruns nothing, and editing one strategy reruns only that strategy.
 //
-// Several processes may share the directory. A damaged entry counts as a miss.
+// Several processes may share the directory. A damaged entry counts as a miss. The zero Cache keeps its entries in
+// memory.
 type Cache struct {
 	Dir     string       // directory of the entries; it must exist
 	Program string       // hash of the executable, because a build may have no version
 	Hits    atomic.Int64 // number of cache hits
+
+	entries sync.Map // if Dir is empty, from a key to the content that its file would have
 }
 
 // key returns the cache key of a run.
@@ -94,7 +98,7 @@ func (c *Cache) path(key string) string { return filepath.Join(c.Dir, key+".json
 // missing or damaged.
 func (c *Cache) load(key string, p *runSpec) *sample {
 	var r PartRun
-	data, err := readRegularFile(c.path(key))
+	data, err := c.read(key)
 	if err != nil || unseal(entryKind(key), data, &r) != nil || len(r.Values) != len(p.quantities) {
 		return nil
 	}
@@ -104,9 +108,25 @@ func (c *Cache) load(key string, p *runSpec) *sample {
 
 // save stores a run. Errors are ignored because they only cause a later miss.
 func (c *Cache) save(key string, s *sample) {
-	if data, err := seal(entryKind(key), s.toPartRun()); err == nil {
+	data, err := seal(entryKind(key), s.toPartRun())
+	switch {
+	case err != nil:
+	case c.Dir == "":
+		c.entries.Store(key, data)
+	default:
 		_ = outdir.Replace(c.path(key), data)
 	}
+}
+
+// read returns the content of an entry.
+func (c *Cache) read(key string) ([]byte, error) {
+	if c.Dir != "" {
+		return readRegularFile(c.path(key))
+	}
+	if data, ok := c.entries.Load(key); ok {
+		return data.([]byte), nil
+	}
+	return nil, os.ErrNotExist
 }
 
 // readRegularFile is like os.ReadFile but rejects pipes and devices, which could
