@@ -83,6 +83,8 @@ func formatTradeOff(c result.TradeOff) string {
 			return text.Plural(-n, "fewer machine")
 		}
 		return "+" + text.Plural(n, "machine")
+	case result.Nodes:
+		return "memory and CPU for " + text.Plural(n, "more node")
 	case result.Proxies:
 		if n == 1 {
 			return "1 proxy"

@@ -484,6 +484,7 @@ type Cost struct {
 	Primaries       int     `json:"primaries"`
 	Replicas        int     `json:"replicas,omitzero"` // lowest number of replicas that any primary starts with
 	Machines        int     `json:"machines"`
+	SharingNodes    int     `json:"sharing_nodes,omitzero"` // by how many the nodes outnumber the machines
 	// includes key copies and split counters, but not replicas
 	StoredKeys    float64 `json:"stored_keys"`
 	CrossSlot     float64 `json:"crossslot"` // operations rejected with CROSSSLOT

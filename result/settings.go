@@ -44,6 +44,7 @@ type Hardware map[string]float64
 // A Footprint holds what the price of a strategy depends on, apart from its caveats.
 type Footprint struct {
 	Machines      int      `json:"machines"`                 // including proxies
+	SharingNodes  int      `json:"sharing_nodes,omitzero"`   // see [Cost.SharingNodes]
 	PricePerMonth float64  `json:"price_per_month,omitzero"` // 0 if the scenario has no prices
 	Hardware      Hardware `json:"hardware,omitempty"`
 	IOThreads     int      `json:"io_threads,omitzero"`
@@ -57,5 +58,5 @@ func (s *Strategy) Footprint() Footprint {
 	version, _ := s.Changes["cluster.version"].(string)
 	return Footprint{Machines: s.Cost.Machines + s.Cost.Proxies, PricePerMonth: s.Cost.PricePerMonth,
 		Hardware: s.Hardware, IOThreads: s.Cost.IOThreads, Processes: s.Client.Processes,
-		BuffersWrites: s.Cost.Buffered > 0, Version: version}
+		SharingNodes: s.Cost.SharingNodes, BuffersWrites: s.Cost.Buffered > 0, Version: version}
 }

@@ -32,6 +32,21 @@ func (o *SLO) With(v Verdict) []Threshold {
 	return slices.DeleteFunc(slices.Clone(o.Thresholds), func(t Threshold) bool { return t.Verdict != v })
 }
 
+// Without returns o as if the matching thresholds had not been stated, apart from its Distance.
+func (o *SLO) Without(matches func(Threshold) bool) SLO {
+	rest := *o
+	rest.Thresholds = slices.DeleteFunc(slices.Clone(o.Thresholds), matches)
+	switch {
+	case len(rest.With(Fail)) > 0:
+		rest.Verdict = Fail
+	case len(rest.With(Inconclusive)) > 0 || len(rest.Unfinished) > 0:
+		rest.Verdict = Inconclusive
+	default:
+		rest.Verdict = Pass
+	}
+	return rest
+}
+
 // Find returns the first threshold on q, or nil.
 func (o *SLO) Find(q Quantity) *Threshold {
 	if i := slices.IndexFunc(o.Thresholds, func(t Threshold) bool { return t.Quantity.Equal(q) }); i >= 0 {
@@ -88,7 +103,7 @@ const (
 	ByCost        Term = "cost"
 	ByMachines    Term = "machines"  // takes the place of ByCost if larger machines beat more of them
 	ByCondition   Term = "condition" // see [Strategy.HasCatch]
-	ByMargin      Term = "margin"    // to the nearest limit, and then to the next
+	ByMargin      Term = "margin"    // to the nearest limit, then to the next, and then the P99
 	ByName        Term = "name"      // nothing else tells them apart, so it is a tie
 )
 

@@ -21,6 +21,7 @@ type TradeOffKind string
 // Values of TradeOffKind. Each comment describes [TradeOff.Value].
 const (
 	Machines        TradeOffKind = "machines"         // additional machines; negative for fewer
+	Nodes           TradeOffKind = "nodes"            // additional nodes that have no machine of their own
 	Proxies         TradeOffKind = "proxies"          // additional proxies
 	IOThreads       TradeOffKind = "io-threads"       // additional I/O threads per node
 	ClientProcesses TradeOffKind = "client-processes" // additional client processes

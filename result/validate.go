@@ -197,7 +197,7 @@ func (k CaveatKind) validate() error {
 }
 
 func (k TradeOffKind) validate() error {
-	return oneOf(k, Machines, Proxies, IOThreads, ClientProcesses, CommandsPerOperation, CommandsPerRead,
+	return oneOf(k, Machines, Nodes, Proxies, IOThreads, ClientProcesses, CommandsPerOperation, CommandsPerRead,
 		CommandsPerWrite, StoredKeys, Memory, LocalCache, Invalidations, DatabaseReads, EvictedKeys, StaleReads,
 		LostDurability, BufferedWrites, CrossSlotErrors, WritesLost, FewerReplicas, MoreHardware, RenamedKeys,
 		SplitKeys, DroppedTag, OtherVersion, LessData, MoreMisses,

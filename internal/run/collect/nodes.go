@@ -235,6 +235,14 @@ func (ns *nodeStats) ioThreadUtilization(i int) float64 {
 
 // machines returns the number of hosts used by the initial and added nodes.
 func (ns *nodeStats) machines() int {
+	if n := ns.cl.Config.Placement.Machines; n > 0 {
+		return min(n, ns.started())
+	}
+	return ns.started()
+}
+
+// started returns the number of initial and added nodes.
+func (ns *nodeStats) started() int {
 	nodes := ns.cl.Shape.InitialNodes()
 	added := map[slots.Owner]bool{}
 	for _, e := range ns.cl.Timeline.Events {
@@ -242,9 +250,5 @@ func (ns *nodeStats) machines() int {
 			added[e.Node] = true
 		}
 	}
-	nodes += len(added)
-	if n := ns.cl.Config.Placement.Machines; n > 0 {
-		return min(n, nodes)
-	}
-	return nodes
+	return nodes + len(added)
 }

@@ -337,14 +337,15 @@ func Hottest(all []result.Slot) []result.Slot {
 
 func (r *Run) cost() result.Cost {
 	return result.Cost{
-		Primaries:  r.cl.Shape.Primaries,
-		Replicas:   r.cl.Shape.Replicas,
-		Machines:   r.nodes.machines(),
-		Proxies:    r.cl.Config.Proxy.Pods,
-		IOThreads:  r.cl.Config.Node.IOThreads - 1,
-		Durability: r.cl.Config.Node.Durability(),
-		LostWrites: float64(r.cl.LostWrites()),
-		OriginRate: r.clients.originRate(r.cl.Span.From, r.cl.Span.To),
+		Primaries:    r.cl.Shape.Primaries,
+		Replicas:     r.cl.Shape.Replicas,
+		Machines:     r.nodes.machines(),
+		SharingNodes: r.nodes.started() - r.nodes.machines(),
+		Proxies:      r.cl.Config.Proxy.Pods,
+		IOThreads:    r.cl.Config.Node.IOThreads - 1,
+		Durability:   r.cl.Config.Node.Durability(),
+		LostWrites:   float64(r.cl.LostWrites()),
+		OriginRate:   r.clients.originRate(r.cl.Span.From, r.cl.Span.To),
 		Evicted: r.nodes.total(func(c *serverstats.Counters) float64 {
 			return float64(c.Evictions.Count)
 		}) / MeasuredSeconds(r.cl),

@@ -52,7 +52,9 @@ func (b *Baseline) Progress(before, after *result.Strategy) result.Difference {
 // isBetterInAny reports whether x is better than y in some metric of the margin.
 func (b *Baseline) isBetterInAny(x, y *result.Strategy) bool {
 	isBetter := func(t result.Threshold) bool { return Objective(&t, y, x) == result.IsBetter }
-	return utilization(y, x) == result.IsBetter || b.indicator(y, x) == result.IsBetter ||
+	p99 := result.MetricKey{ID: metric.P99}
+	latency := Difference(p99.ID, false, measureSeeds(y, p99), measureSeeds(x, p99))
+	return latency == result.IsBetter || utilization(y, x) == result.IsBetter || b.indicator(y, x) == result.IsBetter ||
 		slices.ContainsFunc(y.SLO.Thresholds, isBetter)
 }
 

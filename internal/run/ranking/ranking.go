@@ -107,7 +107,16 @@ func (b *Baseline) key(s *result.Strategy) key {
 		{result.ByMiss, miss(s)},
 		holds(result.ByHeadroom, !s.SLO.IsMet() || !s.LacksHeadroom()),
 	}
-	return slices.Concat(outcome, b.Price(s).key(), key{{result.ByMargin, b.margin(s)}})
+	return slices.Concat(outcome, b.Price(s).key(), key{{result.ByMargin, b.margin(s)}, latencyTerm(s)})
+}
+
+// latencyTerm decides between strategies that are equally far from their limits. Its steps are factors of 4.
+func latencyTerm(s *result.Strategy) term {
+	steps := math.Inf(1)
+	if s.HasLatency() {
+		steps = math.Floor(math.Log2(max(1, s.Latency.P99.Mean)) / 2)
+	}
+	return term{result.ByMargin, []float64{steps}}
 }
 
 // Compare is a comparison function that sorts assessed strategies from the best to the worst.
@@ -208,8 +217,8 @@ func (b *Baseline) margin(s *result.Strategy) (steps []float64) {
 type Price struct {
 	RisksData bool
 	// Cost is in steps of 2% of the baseline's price, because the cost of traffic between zones varies from run to
-	// run. Without prices, each machine is a step, and one with more memory counts as that many times more. Larger
-	// machines add half a step.
+	// run. Without prices, each machine is a step, and one with more memory or nodes counts as that many times
+	// more. Larger machines add half a step.
 	Cost     float64
 	HasCatch bool // see [result.Strategy.HasCatch]
 }
@@ -248,6 +257,15 @@ func (b *Baseline) Price(s *result.Strategy) Price {
 	return p
 }
 
+// OwnPrice returns the price of the baseline itself.
+func (b *Baseline) OwnPrice() Price { return b.Price(b.strategy) }
+
+// IsFree reports whether an assessed strategy costs no more than the baseline, and has no catch.
+func (b *Baseline) IsFree(s *result.Strategy) bool {
+	p := b.Price(s)
+	return !p.RisksData && !p.HasCatch && p.Cost <= b.OwnPrice().Cost
+}
+
 // priceOf returns the price of a strategy with the footprint is, if that of the baseline is was.
 func priceOf(is, was result.Footprint, caveats result.Caveats) Price {
 	p := Price{RisksData: is.BuffersWrites, Cost: float64(is.Machines), HasCatch: is.Version != was.Version}
@@ -255,13 +273,26 @@ func priceOf(is, was result.Footprint, caveats result.Caveats) Price {
 		// If only the strategy has no price, assume that its machines cost as much as the baseline's.
 		unpriced := p.Cost / float64(max(1, was.Machines))
 		p.Cost = math.Round(stepsPerPrice * cmp.Or(is.PricePerMonth/was.PricePerMonth, unpriced))
-	} else if factor := memoryOf(is) / memoryOf(was); factor > 1 {
+	} else if factor := memoryPerMachine(is, was); factor > 1 {
 		// With the same memory in total, fewer machines are cheaper.
 		p.Cost = max(p.Cost, math.Round(p.Cost*factor)-1)
 	}
 	needsLargerMachines := moreHardware(is.Hardware, was.Hardware) != nil || is.IOThreads > was.IOThreads ||
-		is.Processes > was.Processes
+		is.Processes > was.Processes || nodesPerMachine(is) > nodesPerMachine(was)
 	return p.With(caveats, needsLargerMachines)
+}
+
+// memoryPerMachine returns the memory that the nodes on one machine may use, as a multiple of that in the baseline.
+func memoryPerMachine(is, was result.Footprint) float64 {
+	factor := nodesPerMachine(is) / nodesPerMachine(was)
+	if memoryOf(is) != memoryOf(was) {
+		factor *= memoryOf(is) / memoryOf(was)
+	}
+	return factor
+}
+
+func nodesPerMachine(f result.Footprint) float64 {
+	return 1 + float64(f.SharingNodes)/float64(max(1, f.Machines))
 }
 
 // memoryOf returns the memory that each node may use, in bytes. It is infinite if there is no limit.

@@ -84,6 +84,18 @@ func checkOrder(t *testing.T, all ...result.Strategy) {
 	}
 }
 
+func TestMuchLowerLatencyBreaksATie(t *testing.T) {
+	p99 := func(us float64) change { return func(s *result.Strategy) { s.Latency.P99 = result.One(us) } }
+	checkOrder(t, healthy("baseline", uses(100)),
+		healthy("b", p99(400)), healthy("c", p99(300)), healthy("a", p99(3000)))
+}
+
+func TestNodesOnTheSameMachinesAreNotFree(t *testing.T) {
+	nodes := func(n int) change { return func(s *result.Strategy) { s.Cost.SharingNodes = n - s.Cost.Machines } }
+	checkOrder(t, healthy("baseline", uses(100), nodes(6)),
+		healthy("with a condition", nodes(6), caveat(result.Conditional)), healthy("more nodes", nodes(9)))
+}
+
 func TestOrder(t *testing.T) {
 	fine := uses(0.5)
 	checkOrder(

@@ -27,6 +27,8 @@ func (c comparison) tradeOffs() []result.TradeOff {
 		}
 	}
 	add(result.Machines, float64(s.Cost.Machines-ref.Cost.Machines))
+	addedNodes := s.Cost.Machines + s.Cost.SharingNodes - ref.Cost.Machines - ref.Cost.SharingNodes
+	add(result.Nodes, float64(min(addedNodes, s.Cost.SharingNodes-ref.Cost.SharingNodes)))
 	if s.Cost.Replicas > 0 { // Giving up the last one is a caveat.
 		add(result.FewerReplicas, float64(ref.Cost.Replicas-s.Cost.Replicas))
 	}
