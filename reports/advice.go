@@ -41,19 +41,22 @@ func Advice(a *result.Advice, withDetails bool) *doc.Document {
 	})
 	d.Add(doc.Block{Lines: noteLines(r, noted)})
 	for _, m := range a.Mitigations {
-		if m.Recommended && !isDrastic(a, m) {
+		if m.Recommended && !isDrastic(a, m) || m.Name == a.Stopgap {
 			d.Add(codeBlocks(a.Provider, m)...)
 		}
 	}
-	if len(a.Result.Strategies)+len(a.RuledOut)+len(a.NotTried) > len(r.Strategies) {
+	if m := unconfirmed(a); m != nil {
+		d.Add(codeBlocks(a.Provider, *m)...)
+	}
+	if len(a.Result.Strategies)+len(a.Screened)+len(a.Stopped)+len(a.RuledOut)+len(a.NotTried) > len(r.Strategies) {
 		d.Add(doc.Paragraph("", "Add --details to see the options that were rejected or not tried."))
 	}
 	return d
 }
 
 // Shortlist returns the result of a with only the strategies that its table, its charts and its HTML report compare:
-// the original, the recommended options and the runner-up. Unless there is a solution, it also keeps the options that
-// a longer run might show to be one.
+// the original, the recommended options and the runner-up. It also keeps the options that a longer run might show to
+// be better.
 func Shortlist(a *result.Advice) *result.Result {
 	r, lead := *a.Result, a.Result.Lead()
 	r.Partial = r.Partial || a.Partial
@@ -61,12 +64,17 @@ func Shortlist(a *result.Advice) *result.Result {
 	for _, m := range a.Mitigations {
 		s := a.Result.Strategy(m.Name)
 		isRunnerUp := r.Decision != nil && r.Decision.RunnerUp == m.Name
-		isOpen := s.SLO.NeededS > 0 && s.SLO.Verdict == result.Inconclusive && (lead == nil || !lead.SLO.IsMet())
-		if m.Recommended || isRunnerUp || isOpen {
+		isOpen := s.SLO.NeededS > 0 && s.SLO.Verdict == result.Inconclusive && couldBeat(s, lead)
+		if m.Recommended || isRunnerUp || isOpen || m.Name == a.Stopgap {
 			r.Strategies, r.Order = append(r.Strategies, *s), append(r.Order, m.Name)
 		}
 	}
 	return &r
+}
+
+// couldBeat reports whether s would be preferable to lead, which may be nil, if it met the SLO.
+func couldBeat(s, lead *result.Strategy) bool {
+	return lead == nil || !lead.SLO.IsMet() || s.Cost.Machines < lead.Cost.Machines || lead.HasCatch() && !s.HasCatch()
 }
 
 // adviceDetails returns every option with its settings, and the details of the runs.
@@ -74,6 +82,9 @@ func adviceDetails(a *result.Advice) []doc.Block {
 	notes := doc.Block{Lines: noteLines(a.Result, a.Result.Ordered())}
 	for _, why := range a.RuledOut {
 		notes.Add("RULED OUT", why+".")
+	}
+	if len(a.Stopped) > 0 {
+		notes.Add("STOPPED", "Too much work to simulate, as in a storm of retries: "+text.List(a.Stopped)+".")
 	}
 	if len(a.NotTried) > 0 {
 		var paths []string
@@ -85,6 +96,11 @@ func adviceDetails(a *result.Advice) []doc.Block {
 	all := []doc.Block{notes}
 	for _, m := range a.Mitigations {
 		all = append(all, doc.Block{Lines: []doc.Line{line("OPTION", optionSummary(a, m))}})
+		all = append(all, codeBlocks(a.Provider, m)...)
+	}
+	for _, m := range a.Screened {
+		summary := m.Name + ": " + sentence(instruction(m.Changes)) + " It had only a reduced run."
+		all = append(all, doc.Block{Lines: []doc.Line{line("SCREENED", summary)}})
 		all = append(all, codeBlocks(a.Provider, m)...)
 	}
 	for _, b := range details(a.Result) {
@@ -111,6 +127,9 @@ func recommendationLines(a *result.Advice) (lines []doc.Line) {
 	r := a.Result
 	base := &r.Strategies[0]
 	caution := headroomLines([]*result.Strategy{base})
+	if m := unconfirmed(a); m != nil {
+		return []doc.Line{line(unconfirmedLabel, describeMitigation(*m)), line("", "It did best in a reduced run.")}
+	}
 	if r.Lead() == nil {
 		return append(resultLines(r, adviceConclusion(a)), caution...)
 	}
@@ -125,13 +144,17 @@ func recommendationLines(a *result.Advice) (lines []doc.Line) {
 		}
 		s := r.Strategy(m.Name)
 		if isDrastic(a, m) {
-			return append(lines, line("", fmt.Sprintf("Without that catch, it takes %s (%s).",
+			lines = append(lines, line("", fmt.Sprintf("Without that catch, it takes %s (%s).",
 				text.Plural(s.Cost.Machines-base.Cost.Machines, "more machine"), m.Name)))
+			break
 		}
-		action := line("TRY", sentence(sideWords[m.Side]+" ("+m.Name+"): "+instruction(m.Changes)))
+		action := line("TRY", describeMitigation(m))
 		if i > 0 {
 			action.Label = "OR"
 			lines = append(lines, doc.Line{})
+		}
+		if m.Retest == nil {
+			action.Label = unconfirmedLabel
 		}
 		lines = append(lines, action)
 		for _, procedure := range m.Procedures {
@@ -147,18 +170,50 @@ func recommendationLines(a *result.Advice) (lines []doc.Line) {
 		if d := s.Diagnostic(result.Warning, rule.EvictedData); d != nil { // No default limit covers that.
 			lines = append(lines, line("", "Even so, "+describeDiagnostic(s, d)+"."))
 		}
-		if i == 0 {
+		if i == 0 && !isExplained(a, r.Decision) {
 			lines = append(lines, decisionLines(r)...)
 		}
+	}
+	if i := slices.IndexFunc(a.Mitigations, func(m result.Mitigation) bool { return m.Name == a.Stopgap }); i >= 0 {
+		action := line("STOPGAP", describeMitigation(a.Mitigations[i]))
+		if a.Mitigations[i].Retest == nil {
+			action.Label = unconfirmedLabel
+		}
+		lines = append(lines, doc.Line{}, action,
+			line("", "This meets the SLO at no cost and on no condition, but with almost no headroom."))
 	}
 	return lines
 }
 
-// isDrastic reports whether m is the alternative to an option that meets the SLO, and more than triples its machines.
-// One sentence is then enough.
+// unconfirmedLabel marks the best option of a search that was interrupted before it could confirm it.
+const unconfirmedLabel = "UNCONFIRMED"
+
+// unconfirmed returns the option that leads an interrupted search although it has had no plain run, or nil.
+func unconfirmed(a *result.Advice) *result.Mitigation {
+	if len(a.Screened) > 0 && a.Screened[0].Recommended {
+		return &a.Screened[0]
+	}
+	return nil
+}
+
+// isExplained reports whether the runner-up of d has a paragraph of its own. It accepts a nil decision.
+func isExplained(a *result.Advice, d *result.Decision) bool {
+	return d != nil && slices.ContainsFunc(a.Mitigations, func(m result.Mitigation) bool {
+		return m.Name == d.RunnerUp && (m.Recommended || m.Name == a.Stopgap)
+	})
+}
+
+// describeMitigation says what to do for m, and where.
+func describeMitigation(m result.Mitigation) string {
+	return sentence(sideWords[m.Side] + " (" + m.Name + "): " + instruction(m.Changes))
+}
+
+// isDrastic reports whether m is the alternative to an option that meets the SLO with a caveat, and more than triples
+// its machines. One sentence is then enough.
 func isDrastic(a *result.Advice, m result.Mitigation) bool {
 	first := a.Result.Lead()
-	return first.SLO.IsMet() && a.Result.Strategy(m.Name).Cost.Machines > 3*first.Cost.Machines
+	return first.SLO.IsMet() && first.Caveats.Catches() != nil &&
+		a.Result.Strategy(m.Name).Cost.Machines > 3*first.Cost.Machines
 }
 
 // describeMoves says which slots to move where or, if they form more than limit ranges, how to see them. It returns
@@ -198,15 +253,18 @@ func adviceConclusion(a *result.Advice) string {
 	switch {
 	case a.Partial || base.SLO.Verdict != result.Fail && base.Problem() == nil:
 		return outcome
-	case len(a.Mitigations) == 0:
+	case len(a.Mitigations)+len(a.Screened)+len(a.Stopped) == 0:
 		return outcome + " No known mitigation applies."
+	case len(a.Screened) > 0:
+		return outcome + " Nothing that was tried helps reliably, but some options had only a reduced run."
 	}
 	return outcome + " Nothing that was tried helps reliably."
 }
 
 // resourceKinds lists the trade-offs that cost money.
 var resourceKinds = []result.TradeOffKind{
-	result.Machines, result.Proxies, result.IOThreads, result.ClientProcesses, result.Memory, result.MoreHardware,
+	result.Machines, result.Nodes, result.Proxies, result.IOThreads, result.ClientProcesses, result.Memory,
+	result.MoreHardware,
 }
 
 // describeOption says what the option s achieves and costs. It leaves the minor trade-offs to the table.

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 
+	"hotslot/internal/rule"
 	"hotslot/internal/text"
 	"hotslot/reports/doc"
 	"hotslot/result"
@@ -48,6 +49,15 @@ func adviceProblemLines(a *result.Advice, withDetails bool) []doc.Line {
 	return lines
 }
 
+// FirstFinding describes the problem of the only strategy in r, before any experiment has tested it. It returns "" if
+// the run has no finding that clients notice.
+func FirstFinding(r *result.Result) string {
+	if lines := problemLines(result.Rounded(r)); len(lines) > 0 {
+		return lines[0].Text
+	}
+	return ""
+}
+
 // unconfirmedLines presents the diagnosis as what it is if no experiment has found a cause: the account of an event,
 // or a suspicion.
 func unconfirmedLines(a *result.Advice) []doc.Line {
@@ -59,6 +69,9 @@ func unconfirmedLines(a *result.Advice) []doc.Line {
 	if triggerOf(a) != "" && (cause.Area == result.Topology || cause.Name(result.EventRef) != "") {
 		lines[0].Label = "TRIGGER"
 		return slices.DeleteFunc(lines, func(l doc.Line) bool { return l.Label == "SETTING" })
+	}
+	if cause.Rule == rule.Unknown { // It already says that the cause was not found.
+		return lines
 	}
 	lines[0].Label = "SUSPECT"
 	return slices.Insert(lines, 1, line("", "No experiment confirms that this is the problem."))
@@ -164,8 +177,9 @@ func describeRemoval(a *result.Advice, s *result.Suspect) string {
 		}
 	}
 	for _, i := range s.Findings {
-		if s.Option != "" {
-			changes = append(changes, a.Result.Strategies[0].Diagnostics[i].Title)
+		title := a.Result.Strategies[0].Diagnostics[i].Title
+		if s.Option != "" && !slices.Contains(changes, title) {
+			changes = append(changes, title)
 		}
 	}
 	switch {

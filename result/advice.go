@@ -7,13 +7,21 @@ import (
 )
 
 // AdviceSchema identifies the JSON format of an [Advice].
-const AdviceSchema = "hotslot.advice/9"
+const AdviceSchema = "hotslot.advice/10"
 
 // An Advice lists the mitigations that were tried for a strategy's problem.
 type Advice struct {
 	Schema      string       `json:"schema"`
 	Partial     bool         `json:"partial"`     // interrupted before all mitigations were tried
 	Mitigations []Mitigation `json:"mitigations"` // in the order of Result.Order
+	// Screened holds the options that had only a short or scaled-down run, best first. They have no strategy in Result.
+	// If the search was interrupted, the first may be Recommended.
+	Screened []Mitigation `json:"screened,omitempty"`
+	// Stopped names the options whose runs were abandoned, because they took many times the work of the original's.
+	Stopped []string `json:"stopped,omitempty"`
+	// Stopgap names an option that meets the SLO at no cost and on no condition, but without headroom. It is empty if
+	// a recommended option is as free.
+	Stopgap string `json:"stopgap,omitzero"`
 	// InPlaceOf names the baseline if that has no problem, and the original strategy is another.
 	InPlaceOf string `json:"in_place_of,omitzero"`
 	// Symptom is the measurement by which the original strategy misses the SLO the most or, if it holds, the one that
@@ -32,7 +40,7 @@ type Advice struct {
 	Disallowed []string `json:"disallowed,omitempty"`
 	// Invalid describes the mitigations whose settings the scenario rejected, which is a bug.
 	Invalid []string `json:"invalid,omitempty"`
-	Result  *Result  `json:"result"` // the original strategy, followed by every option
+	Result  *Result  `json:"result"` // the original strategy, followed by those of Mitigations
 }
 
 // A Mitigation is an option that was simulated as a strategy.
@@ -41,10 +49,10 @@ type Mitigation struct {
 	Settings string `json:"settings"` // the strategy as TOML, ready to paste; empty if the scenario has it
 	Side     Side   `json:"side"`
 	// Recommended is set for the first option if it improves on the original and, if that has a catch or misses the
-	// SLO, for the best one that does not.
+	// SLO, for the best one that does not, or else has another catch.
 	Recommended  bool    `json:"recommended,omitzero"`
 	RestsOnGuess bool    `json:"rests_on_guess,omitzero"` // it works in only some cases of an unknown [Input]
-	Retest       *Retest `json:"retest,omitempty"`        // nil unless it was about to be recommended
+	Retest       *Retest `json:"retest,omitempty"`        // nil unless it was about to be recommended, and has ended
 
 	Paths []string `json:"paths"` // the settings that it changes, such as "cluster.primaries"
 	// every change that it makes, as instructions such as "use 6 primaries"

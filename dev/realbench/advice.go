@@ -153,7 +153,7 @@ func predict(ctx context.Context, file string, cpu float64) ([]*change, error) {
 	if err != nil {
 		return nil, err
 	}
-	a, err := advice.Find(ctx, lab.New(lab.Options{}), s)
+	a, err := advice.Find(ctx, lab.New(lab.Options{}), s, nil)
 	if err != nil {
 		return nil, err
 	}

@@ -181,7 +181,7 @@ func adviseOn(ctx context.Context, e *evidence.Evidence) (*result.Advice, []*sce
 	if imported, err = read("baseline", ""); err != nil {
 		return nil, nil, err
 	}
-	a, err := advice.Find(ctx, l, imported)
+	a, err := advice.Find(ctx, l, imported, nil)
 	if err != nil {
 		return a, nil, err
 	}

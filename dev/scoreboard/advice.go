@@ -150,7 +150,7 @@ func advise(ctx context.Context, c *Case) (*result.Advice, *result.Mitigation, e
 	if err != nil {
 		return nil, nil, err
 	}
-	a, err := advice.Find(ctx, lab.New(lab.Options{Options: experiment.Options{Jobs: 1}}), s)
+	a, err := advice.Find(ctx, lab.New(lab.Options{Options: experiment.Options{Jobs: 1}}), s, nil)
 	switch {
 	case err != nil && !errors.Is(err, advice.ErrNoProblem):
 		return nil, nil, err

@@ -16,6 +16,7 @@ import (
 	"hotslot/internal/search/advice"
 	"hotslot/internal/search/capacity"
 	"hotslot/internal/text"
+	"hotslot/reports"
 	"hotslot/result"
 )
 
@@ -34,7 +35,8 @@ func (m *Main) adviseCommand() *cobra.Command {
 		Short: "List and simulate options for a scenario's problem",
 		Long: `Find the cause of a scenario's problem, simulate the known mitigations for it, and
 recommend the best one. If that has a caveat, also show the best one without.
-Each row is a plain run with the scenario's seeds, duration and SLO.
+Each row is a plain run with the scenario's seeds, duration and SLO. If such a run
+is long, reduced runs choose the options that get one.
 
 A recommendation must also pass a longer run. If it configures the clients or the
 servers, it must not break the recovery from the failures that compare tests. It comes
@@ -90,7 +92,12 @@ func (m *Main) advise(ctx context.Context, file string, f *adviseFlags) error {
 	if f.format == htmlFormat || f.out != "" {
 		options.Playback = new(experiment.Focus)
 	}
-	a, err := advice.Find(m.interruptible(ctx), lab.New(m.labOptions(file, f.quiet, options)), s)
+	announce := func(r *result.Result) {
+		if finding := reports.FirstFinding(r); finding != "" && !f.quiet {
+			fmt.Fprintf(m.Stderr, "%s: %s Searching for a fix.\n", text.Key(file), finding)
+		}
+	}
+	a, err := advice.Find(m.interruptible(ctx), lab.New(m.labOptions(file, f.quiet, options)), s, announce)
 	if a == nil {
 		m.printScenarioErrors(err, file, false)
 		return statusForError(err)
@@ -102,7 +109,7 @@ func (m *Main) advise(ctx context.Context, file string, f *adviseFlags) error {
 		m.warn("%s: a mitigation was skipped because of a bug. Please report it: %s", file, problem)
 	}
 	to.timing = fmt.Sprintf("%s: tried %s in %.1f s\n", text.Key(file),
-		english.Plural(len(a.Mitigations), "mitigation", ""), time.Since(start).Seconds())
+		english.Plural(len(a.Mitigations)+len(a.Screened), "mitigation", ""), time.Since(start).Seconds())
 	switch {
 	case a.Result.Strategies[0].SLO.Verdict == result.Inconclusive && a.Result.Lead() == nil:
 		m.warn("%s: the result is inconclusive. Increase the duration or the number of seeds", file)

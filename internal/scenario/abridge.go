@@ -1,6 +1,7 @@
 package scenario
 
 import (
+	"cmp"
 	"math"
 	"slices"
 	"time"
@@ -9,6 +10,7 @@ import (
 	"hotslot/sim"
 	"hotslot/sim/cache"
 	"hotslot/sim/client"
+	"hotslot/sim/fault"
 	"hotslot/sim/wire"
 	"hotslot/workloads"
 )
@@ -37,6 +39,9 @@ type Abridgment struct {
 	HeldAt *time.Duration
 	// IsExcerpt means that the run is not meant to reach every step, event and job, and is judged without them.
 	IsExcerpt bool
+	// ScaleDown, if not 0, divides the load, the speed of the nodes, the client processes and the replication buffers.
+	// See [Settings.CanScaleDown].
+	ScaleDown float64
 	// SlotLoads, if not nil, takes the place of the pilot run for cluster.balance = "load". See [Cluster.PlaceByLoad].
 	SlotLoads []int64
 
@@ -72,9 +77,12 @@ func (a *Abridgment) apply(s *Settings) {
 			s.Workloads[i].leaveOutRare(s.Duration)
 		}
 	}
-	if n := a.slowMotion; n > 0 {
+	if n := cmp.Or(a.ScaleDown, a.slowMotion); n > 0 {
 		*s = s.ScaleLoad(1 / n)
 		s.Node.SlowDown(n)
+	}
+	if n := a.ScaleDown; n > 0 {
+		s.divideProcessesAndBuffers(n)
 	}
 	if n := a.shorter; n > 0 {
 		s.Warmup = time.Duration(float64(s.Warmup) / n)
@@ -181,6 +189,29 @@ func (s *Scenario) Preview(n float64) (preview *Scenario, slower float64, err er
 	preview.Assertions = nil
 	preview.SLO = slices.DeleteFunc(preview.SLO, func(t threshold.Threshold) bool { return !t.IsDefault })
 	return preview, max(1, a.slowMotion), nil
+}
+
+// CanScaleDown reports whether a run with [Abridgment.ScaleDown] has about the same utilization, outages and error
+// rates as s. Its normal latency is higher by up to that factor.
+func (s *Settings) CanScaleDown() bool {
+	namesProcess := func(at fault.Selector) bool { return at.Kind == fault.AtClient }
+	dependsOnScale := func(e fault.Event) bool { // A migration would take several times as long.
+		return e.MovesSlots() || slices.ContainsFunc(slices.Concat(e.Nodes, e.Others), namesProcess)
+	}
+	return canRunInSlowMotion(s) && !slices.ContainsFunc(s.Events, dependsOnScale)
+}
+
+// divideProcessesAndBuffers keeps the load of each client process, and the time that the replication buffers cover,
+// when the load is divided by n.
+func (s *Settings) divideProcessesAndBuffers(n float64) {
+	if c := &s.Client; s.AllProcesses() == c.Processes { // Those of a workload are numbered after the shared ones.
+		c.Processes = min(c.Processes, max(len(c.Zones), int(math.Ceil(float64(c.Processes)/n))))
+	}
+	node := &s.Node
+	node.ReplBacklogSize = cmp.Or(node.ReplBacklogSize, s.Cluster.Behavior().Backlog)
+	for _, bytes := range []*int64{&node.ReplBacklogSize, &node.ReplicaBufferHard, &node.ReplicaBufferSoft} {
+		*bytes = int64(math.Ceil(float64(*bytes) / n))
+	}
 }
 
 // canRunInSlowMotion reports whether fewer but slower commands give the same result. They do not if

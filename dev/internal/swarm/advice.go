@@ -141,7 +141,7 @@ func (j *judge) check(withFixes bool) error {
 		}
 		return j.simulate(ctx, s)
 	}
-	a, err := advice.Find(j.ctx, lab.New(lab.Options{Options: experiment.Options{Jobs: 1}, Simulate: simulate}), s)
+	a, err := advice.Find(j.ctx, lab.New(lab.Options{Options: experiment.Options{Jobs: 1}, Simulate: simulate}), s, nil)
 	if a == nil || err != nil && !a.Partial && !errors.Is(err, advice.ErrNoProblem) {
 		return err
 	}

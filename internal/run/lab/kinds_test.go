@@ -39,6 +39,7 @@ func checkKinds(t *testing.T, v Version) {
 		t.Fatalf("%s without its events: %v", v.Base, err)
 	}
 	all := []Trial{plain.Normal(), plain.Normal().WithMargin(), plain.Lasting(3 * plain.Settings().Duration)}
+	all = append(all, plain.ScaledDown(1000))
 	if !plain.Settings().Cluster.BalancesLoad() { // That takes a pilot run.
 		short, _ := New(Options{}).Shortened(healthy.Normal())
 		all = append(all, short)

@@ -2,9 +2,10 @@
 // "what if?" does so through it.
 //
 // A [Trial] is a variant of a scenario, a kind of run and its seeds. The kinds are a plain run, which readers can
-// repeat ([Trial.Normal]), a short run that only shows where to look ([Lab.Shortened]), and a run through a failure
-// ([Trial.Losing]). A [Lab] simulates batches of trials on all cores, within one budget, and never the same one twice.
-// [Lab.CompareRecoveries] is the one test of whether a change makes the recovery from failures worse.
+// repeat ([Trial.Normal]), a short run that only shows where to look ([Lab.Shortened] and [Trial.ScaledDown]), and a
+// run through a failure ([Trial.Losing]). A [Lab] simulates batches of trials on all cores, within one budget, and
+// never the same one twice. [Lab.CompareRecoveries] is the one test of whether a change makes the recovery from
+// failures worse.
 //
 // Which trials run, and what they return, depends neither on the number of cores nor on timing.
 package lab
@@ -102,6 +103,14 @@ func New(o Options) *Lab {
 		paid:    map[trialKey]bool{},
 		pilots:  map[string]Trial{},
 		shared:  &shared{turns: experiment.NewTurns(o.Jobs)},
+	}
+}
+
+// KeepRuns makes l keep every run, so that trials that differ only in their name, their limits or their further seeds
+// share them. That takes as much memory again as the results.
+func (l *Lab) KeepRuns() {
+	if l.options.Cache == nil {
+		l.options.Cache = new(experiment.Cache)
 	}
 }
 

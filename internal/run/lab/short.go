@@ -2,6 +2,7 @@ package lab
 
 import (
 	"context"
+	"math"
 	"slices"
 	"time"
 
@@ -50,18 +51,35 @@ func (t Trial) WithFewerKeys() Trial {
 	return t
 }
 
-// Thinned returns t as a short run with about the given number of operations per seed, by lowering its load. Unlike
-// [Lab.Shortened], it keeps the events and the duration, so it shows the problems that do not depend on the load.
-// Every client process still gets enough requests to notice a failure.
-func (t Trial) Thinned(operations float64) Trial {
-	const perProcess = 20 // operations per second
+// ScaledDown returns t as a smaller model of itself, with a sample of the keys and no fewer than the given operations
+// per seed. Unlike [Lab.Shortened], it keeps the events and the duration. Readers cannot repeat such a run.
+//
+// If it can, the model has less load on slower nodes, so that they are as busy as before. In measurements with a
+// factor of 20, outages were within 0.7 s, error rates within 3% and utilizations within 4 points, but a normal P99
+// was up to 26 times too high, and tipping points moved. If the settings or a limit on latency rule that out, the model
+// only has less load, and shows only the problems that do not depend on it.
+func (t Trial) ScaledDown(operations float64) Trial {
+	const (
+		largestFactor = 20
+		normalLatency = time.Millisecond
+		perProcess    = 20 // operations per second, with which a client process still notices a failure
+	)
 	s := &t.forecast
-	rate := max(operations/(s.Warmup+s.Duration).Seconds(), float64(perProcess*s.AllProcesses()))
-	t = t.as(result.ShortRun)
-	if rate >= t.workRate() {
+	t = t.as(result.ShortRun).WithFewerKeys()
+	rate := max(operations/(s.Warmup+s.Duration).Seconds(), perProcess)
+	n := min(largestFactor, math.Floor(t.workRate()/rate))
+	wouldMiss := func(l threshold.Threshold) bool {
+		return l.Quantity.IsLatency() && l.IsExceededBy(n*float64(normalLatency.Microseconds()))
+	}
+	lightLoad := max(rate, float64(perProcess*s.AllProcesses())) / t.workRate()
+	switch {
+	case n > 1 && s.CanScaleDown() && !slices.ContainsFunc(t.Limits, wouldMiss):
+		t.variant.ScaleDown = n
+	case lightLoad < 1:
+		t = t.Scaled(RoundLoad(lightLoad))
+	default:
 		return t
 	}
-	t = t.Scaled(RoundLoad(rate / t.workRate()))
 	return t.WithoutLimits(func(l threshold.Threshold) bool { return l.Op.IsGreater() })
 }
 

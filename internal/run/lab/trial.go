@@ -93,6 +93,12 @@ func (t Trial) With(p patch.Patch) Trial {
 	return t
 }
 
+// Of returns the same kind of run, with the same limits and duration, for another strategy of the scenario.
+func (t Trial) Of(strategy string) Trial {
+	t.variant.Base = strategy
+	return t
+}
+
 // WithoutWorkload returns t without the named workload and its keys; see [scenario.Abridgment].
 func (t Trial) WithoutWorkload(name string) Trial {
 	t.variant.WithoutWorkloads = append(slices.Clip(t.variant.WithoutWorkloads), name)

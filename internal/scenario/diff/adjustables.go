@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"hotslot/internal/patch"
+	"hotslot/internal/resource"
 	"hotslot/internal/text"
 	"hotslot/result"
 	"hotslot/workloads"
@@ -16,6 +17,8 @@ import (
 // decides whether it helps. A setting without a row, such as an assumption of the model, can be a cause but not a fix.
 type Adjustable struct {
 	Path patch.Path
+	// Relieves holds the resources that another value is likely to affect. A search tries it first for those.
+	Relieves []resource.Kind
 	// Values lists those worth trying, in ascending order. By default, a boolean has both, and any other
 	// setting can only return to its default.
 	Values []any
@@ -160,7 +163,28 @@ var (
 )
 
 // Adjustables lists the settings in the order in which they are tried.
-var Adjustables = []Adjustable{
+var Adjustables = slices.Concat(
+	relieving(commandSettings, resource.RecoveryTime, resource.Pool, resource.Freshness),
+	relieving(topologySettings, resource.Routing, resource.RecoveryTime),
+	relieving(retrySettings, resource.RecoveryTime),
+	relieving(poolSettings, resource.Pool, resource.Connections, resource.RecoveryTime),
+	relieving(batchSettings, resource.SlotFanOut, resource.ProxyCPU),
+	relieving(clusterSettings, resource.RecoveryTime, resource.Redundancy, resource.ClusterBus, resource.Replication),
+	relieving(replicationSettings, resource.Replication, resource.Durability),
+	relieving(persistenceSettings, resource.NodeStalls, resource.Durability),
+	relieving(memorySettings, resource.NodeStalls, resource.Memory),
+	relieving(connectionSettings, resource.Connections),
+)
+
+// relieving returns the rows with the given [Adjustable.Relieves].
+func relieving(rows []Adjustable, resources ...resource.Kind) []Adjustable {
+	for i := range rows {
+		rows[i].Relieves = resources
+	}
+	return rows
+}
+
+var commandSettings = []Adjustable{
 	{Path: "client.timeout", Values: []any{100 * ms, sec, 5 * sec, 30 * sec}, zeroIsNever: true,
 		Lower: failsSooner, Higher: waitsLonger},
 	{Path: "client.deadline", Values: []any{sec, 10 * sec, time.Minute}, zeroIsNever: true,
@@ -177,7 +201,9 @@ var Adjustables = []Adjustable{
 	{Path: "client.blocking_commands", Values: []any{"extended"}, IsQuirk: true},
 	{Path: "client.blocking_margin", IsQuirk: true},
 	{Path: "client.notification_delay", IsQuirk: true},
+}
 
+var topologySettings = []Adjustable{
 	{Path: "client.on_moved", Values: []any{"update-shard", "update-slot", "refresh"}, least: "ignore",
 		Lower: tradeOff("each process is redirected once for every slot that migrates"), Higher: moreQueries},
 	{Path: "client.refresh_interval", Values: []any{sec, 5 * sec, 30 * sec, 5 * time.Minute}, zeroIsNever: true,
@@ -206,7 +232,9 @@ var Adjustables = []Adjustable{
 	{Path: "client.when_disconnected", Values: []any{"connect", "random-node", "wait"}, IsQuirk: true},
 	{Path: "client.reconnect_tick", IsQuirk: true},
 	{Path: "client.asking", Values: []any{"each"}},
+}
 
+var retrySettings = []Adjustable{
 	{Path: "client.max_redirects", Values: []any{5, 16}, Lower: givesUpSooner},
 	{Path: "client.max_attempts", Values: []any{2, 10, 30}, zeroIsNever: true, Lower: givesUpSooner},
 	{Path: "client.retries", Values: []any{1, 3, 10, 30}, IsCount: true,
@@ -223,7 +251,9 @@ var Adjustables = []Adjustable{
 	{Path: "client.batch_retries", IsQuirk: true},
 	{Path: "client.wait_timeout", Values: []any{100 * ms, sec}, zeroIsNever: true,
 		Lower: losingWrites("WAIT can return before a replica has the write")},
+}
 
+var poolSettings = []Adjustable{
 	{Path: "client.pool.blocking", Lower: failsSooner, Higher: waitsForPool},
 	{Path: "client.pool.wait_timeout", Values: []any{100 * ms, sec, 10 * sec}, zeroIsNever: true,
 		Lower: failsSooner, Higher: waitsLonger},
@@ -239,12 +269,16 @@ var Adjustables = []Adjustable{
 	{Path: "client.pool.keep_on_timeout", IsQuirk: true},
 	{Path: "client.pool.strands_waiters", Values: onlyOff, IsQuirk: true},
 	{Path: "client.pool.lock_during_refresh", Values: onlyOff, IsQuirk: true},
+}
 
+var batchSettings = []Adjustable{
 	{Path: "client.split"},
 	{Path: "client.chunk_size"},
 	{Path: "client.chunk_first", Values: onlyOff},
 	{Path: "proxy.assign", Values: []any{"even"}},
+}
 
+var clusterSettings = []Adjustable{
 	{Path: "cluster.node_timeout", Values: failureTimeouts, lowestSafe: sec,
 		Lower: detectsSooner, Higher: detectsLater},
 	{Path: "cluster.down_after", Values: failureTimeouts, lowestSafe: sec,
@@ -266,8 +300,9 @@ var Adjustables = []Adjustable{
 		Higher: tradeOff("a manual failover can pause writes for longer")},
 	{Path: "cluster.repl_ping_replica_period"},
 	{Path: "cluster.link_sendbuf_limit"},
-	{Path: "cluster.restart_address"},
+}
 
+var replicationSettings = []Adjustable{
 	{Path: "node.shutdown_on_sigterm", Values: []any{"default", "failover"},
 		Higher: tradeOff("writes pause for up to 10 s while the replicas catch up")},
 	{Path: "node.min_replicas_to_write", Values: []any{0},
@@ -287,7 +322,9 @@ var Adjustables = []Adjustable{
 	{Path: "node.replica_lazy_flush", Higher: tradeOff("a replica briefly holds both its old and its new data")},
 	{Path: "node.replica_serve_stale_data", Lower: tradeOff("reads from a replica fail while it is disconnected"),
 		Higher: readingStale("a disconnected replica serves old data")},
+}
 
+var persistenceSettings = []Adjustable{
 	{Path: "node.save", Lower: losingWrites("backups must come from a replica; without an append-only file, " +
 		"a primary that restarts before a failover loses its data and empties its replicas")},
 	{Path: "node.appendonly", Values: onlyOff, Lower: Price{
@@ -302,7 +339,9 @@ var Adjustables = []Adjustable{
 	{Path: "node.auto_aof_rewrite_percentage", Higher: tradeOff("the file grows larger, and takes longer to load")},
 	{Path: "node.auto_aof_rewrite_min_size", Values: []any{4096 * mebibyte},
 		Higher: caveat("only postpones the rewrite")},
+}
 
+var memorySettings = []Adjustable{
 	{Path: "node.lazyfree_lazy_eviction", Higher: freesLater},
 	{Path: "node.lazyfree_lazy_expire", Higher: freesLater},
 	{Path: "node.lazyfree_lazy_user_del", Higher: freesLater},
@@ -310,7 +349,9 @@ var Adjustables = []Adjustable{
 	{Path: "node.maxmemory_samples"},
 	{Path: "node.maxmemory_eviction_tenacity", Lower: tradeOff("memory can exceed maxmemory for longer")},
 	{Path: "node.busy_reply_threshold"},
+}
 
+var connectionSettings = []Adjustable{
 	{Path: "node.maxclients", Values: []any{10_000, 40_000, 160_000},
 		Higher: caveat("only postpones a connection leak")},
 	{Path: "node.tcp_backlog", Values: []any{4096}, Higher: tradeOff("net.core.somaxconn must be as high")},

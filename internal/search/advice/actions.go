@@ -40,7 +40,7 @@ var clientTerms = map[string]string{
 }
 
 // actions maps "setting=value" to the action that makes the change. Client settings omit the prefix "client.".
-// If a boolean is listed only as true, the action for false is "do not" followed by that text.
+// If a boolean is listed only as true, the action for false is "no longer" followed by that text.
 var actions = map[string]action{
 	"pipelined=true":              {"multiplex", "multiplex commands over shared connections"},
 	"read_from=primary":           {"", "read only from primaries"},

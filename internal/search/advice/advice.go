@@ -1,14 +1,26 @@
 // Package advice finds the cause of a scenario's problem, and searches for mitigations.
 //
-// The diagnosis only nominates causes. A finding, a workload or a setting is called the problem if a run without it
-// moves the missed objective; see causes.go.
+// The search has four stages. In the example, the host of a primary crashes at 30k ops/s, and the clients should
+// recover within 10 s.
 //
-// The options come from three sources: a table of changes that need knowledge of the application, the settings that
-// a cheap experiment shows to help (screen.go), and the scenario's own strategies. If no cheap one is enough, the
-// search combines several. Every option is a plain run with the scenario's seeds, duration and SLO, and package
-// ranking orders them. Those that are recommended must also pass a retest. A change that is not always
-// safe has a caveat. One that changes the question, or gives up a guarantee that a workload's purpose needs, is not
-// tried. Neither is one that a managed service does not allow, and one for which it needs downtime is a last resort.
+//  1. Locate (locate.go). A plain run shows that operations fail because a node is down, and then because the slot
+//     map is stale. Those findings strain two resources: the time to recover, and routing. A run without the crash
+//     meets the SLO, so that is the trigger.
+//  2. Propose (propose.go, settings.go). Each mitigation in the table, and each adjustable setting, declares the
+//     resources that it relieves. That gives topology-refresh, client-timeout, a shorter node timeout and a few
+//     more, besides the scenario's own strategies.
+//  3. Screen (screen.go, sweep.go, search.go). A plain run takes ten CPU-seconds, so the options run on a model with
+//     1/20 of the load, which has the same problem. None is enough alone, so the search adds to the most promising
+//     ones, until it finds that a shorter node timeout and topology-refresh are enough together. In a short scenario,
+//     every option gets a plain run instead, and the screen only serves to sweep the settings.
+//  4. Confirm (confirm.go, causes.go). The one or two leaders get a plain run, a test of their recovery from other
+//     failures, and a longer run with a new seed. If one fails, the third stage resumes. Finally, a finding or a
+//     setting is called the problem only if a plain run without it covers most of the way to the limit.
+//
+// Every figure and verdict in the result comes from a plain run, and package ranking orders the options. A change that
+// is not always safe has a caveat. One that changes the question, or gives up a guarantee that a workload's purpose
+// needs, is not tried. Neither is one that a managed service does not allow, and one for which it needs downtime is a
+// last resort.
 //
 // Each option is a strategy that users can paste into their scenario. The search does not try changes
 // that settings cannot express, such as redesigning the data model.
@@ -20,12 +32,10 @@ import (
 	"errors"
 	"slices"
 	"strings"
-	"time"
 
 	"hotslot/internal/patch"
 	"hotslot/internal/run/lab"
 	"hotslot/internal/scenario"
-	"hotslot/internal/text"
 	"hotslot/result"
 )
 
@@ -33,164 +43,83 @@ import (
 // nothing to mitigate.
 var ErrNoProblem = errors.New("no problem found")
 
-// findOptions searches for mitigations, among which are the given strategies of the scenario.
-func (a *advisor) findOptions(own ...*Candidate) (err error) {
-	if a.screen, err = a.newScreen(); err != nil {
-		return err
-	}
-	a.search.screen = a.screen.findHits
-	own = slices.DeleteFunc(own, func(c *Candidate) bool { return c.last().isDisallowed() })
-	if err := a.search.try(own...); err != nil {
-		return err
-	}
-	return a.search.explore()
+// Find searches for mitigations for the baseline of s. If that has no problem, it takes the first strategy that asks
+// another question, such as a higher load, and has one. Unless onProblem is nil, Find calls it with the result of that
+// strategy before the search begins.
+//
+// If an input of the scenario is unknown, Find searches each of its cases. An option that does not meet the
+// SLO in all of them gets a caveat. The first option for each case is in the result's [result.Evidence].
+//
+// If ctx is canceled after that strategy has been run, Find returns the advice so far,
+// marked as partial, along with the context's error.
+func Find(ctx context.Context, l *lab.Lab, s *scenario.Scenario, onProblem func(*result.Result),
+) (*result.Advice, error) {
+	return (&advisor{ctx: ctx, lab: l, scenario: s, budget: sweepBudget, onProblem: onProblem}).find()
 }
 
 // An advisor holds the state of [Find] for one case of the unknown inputs.
 type advisor struct {
-	ctx      context.Context
-	lab      *lab.Lab
-	scenario *scenario.Scenario
-	budget   float64 // operations for trying the settings that no finding names
+	ctx       context.Context
+	lab       *lab.Lab
+	scenario  *scenario.Scenario
+	budget    float64 // operations for trying the settings that no finding names
+	onProblem func(*result.Result)
 
-	original   *Candidate     // the strategy that has the problem
-	result     *result.Result // its runs
-	search     *search
-	screen     *screen
-	removals   []*removal // the runs without a suspect
+	// The first stage sets these.
+	original *Candidate     // the strategy that has the problem
+	result   *result.Result // its plain run
+	plain    *control       // the same, for comparisons
+	removals []*removal     // the plain runs without a suspect
+
+	// The third stage sets these.
+	screen  *control // nil until it is needed
+	first   *control // plain or screen: the kind of run that options and suspects get first
+	search  *search  // its standings are those of that kind of run
+	sweep   *sweep
+	invalid []string // see [result.Advice.Invalid]
+	stopped []string // see [result.Advice.Stopped]
+
+	// The fourth stage sets these.
+	confirmed  *standings // the options with a plain run; those of the search, unless that uses the screen
 	otherCases []otherCase
-	invalid    []string // see [result.Advice.Invalid]
 }
 
-// needsAdvice reports whether s has a problem, or a value beyond a limit of its SLO.
-func needsAdvice(s *result.Strategy) bool {
-	return s.Problem() != nil || s.SLO.Verdict == result.Fail || s.SLO.Distance > 1 && (s.Idle || !s.NoOperations())
+func (a *advisor) find() (*result.Advice, error) {
+	a.lab.KeepRuns()
+	outcome := a.findProblem(baselineFirst(a.scenario)...)
+	if outcome != nil && !errors.Is(outcome, ErrNoProblem) {
+		return nil, outcome
+	}
+	var steps []func() error
+	if outcome == nil {
+		if a.onProblem != nil {
+			a.onProblem(a.result)
+		}
+		steps = append(steps, a.screenIfLong, a.removeParts, a.findAllOptions, a.confirmLeaders)
+	}
+	err := inTurn(append(steps, a.searchOtherCases, a.confirmLeaders, a.findCauses, a.planMoves)...)
+	if err != nil && !errors.Is(err, context.Canceled) {
+		return nil, err
+	}
+	advice := a.report()
+	if err != nil {
+		a.markAsPartial(advice)
+	}
+	return advice, cmp.Or(err, outcome)
 }
 
-// findProblem runs the given strategies one at a time, and selects the first that has a problem. If there is none, it
-// selects the first, and returns ErrNoProblem unless its clients notice something that could be improved.
-func (a *advisor) findProblem(strategies ...string) error {
-	for _, name := range strategies {
-		t, err := lab.NewTrial(a.scenario, scenario.Variant{Base: name})
-		if err != nil {
+// inTurn calls the steps until one fails, and returns its error.
+func inTurn(steps ...func() error) error {
+	for _, step := range steps {
+		if err := step(); err != nil {
 			return err
-		}
-		r, err := a.run(t)
-		if err != nil {
-			return err
-		}
-		c := &Candidate{Name: name, inherited: t.Written().Strategies[0].Changes, trial: t, isSized: true}
-		c.setResult(r)
-		if hasProblem := needsAdvice(c.Result); hasProblem || a.original == nil {
-			a.original, a.result = c, r
-			a.scenario, _ = a.scenario.Extended(time.Duration(r.Duration * float64(time.Second))) // for the options too
-			if hasProblem {
-				break
-			}
-		}
-	}
-	load := func(c *Candidate) (*scenario.Settings, error) { return a.load(c, nil) }
-	a.search = newSearch(a.original, Workbench{Load: load, Run: a.try, Allows: func(Proposal) bool { return true }})
-	s := a.original.Result
-	if !needsAdvice(s) && (s.Cause() == nil || len(s.SLO.Unfinished) > 0) {
-		return ErrNoProblem
-	}
-	return nil
-}
-
-// freshSeeds is the offset from the scenario's first seed to those that the search does not use.
-const freshSeeds = 100_000
-
-// try is [Workbench.Run] for the search.
-func (a *advisor) try(all []*Candidate) error {
-	var valid []*Candidate
-	var trials []lab.Trial
-	for _, c := range all {
-		if c.isOwn() || a.declare(c) {
-			t := c.trial
-			if c.last().mitigation.isVariation && !c.addsCapacity() {
-				t.MaxEvents = stormEvents(a.result)
-			}
-			valid, trials = append(valid, c), append(trials, t)
-		}
-	}
-	results, err := a.lab.Run(a.ctx, trials...)
-	if err := cmp.Or(context.Cause(a.ctx), lab.UnlessTooLarge(err)); err != nil {
-		return err
-	}
-	for i, c := range valid {
-		if results[i] != nil {
-			c.setResult(results[i])
-			c.Result.Caveats = a.guessesOf(c).With(c.Result.Caveats...)
-			a.checkLibrary(c)
 		}
 	}
 	return nil
 }
 
-// declare makes c a new strategy of the scenario, as pasting it would, and reports whether it is valid. A combination
-// may be invalid because its parts conflict, and a split because some workload cannot follow it. Any other single one
-// from the table is invalid only because of a bug in its preconditions.
-func (a *advisor) declare(c *Candidate) bool {
-	for slices.ContainsFunc(a.scenario.Declared, func(d result.Declaration) bool { return d.Name == c.Name }) {
-		c.Name += "-advised"
-	}
-	var err error
-	c.trial, err = lab.NewTrial(a.scenario, c.variant())
-	invalid, isInvalid := errors.AsType[scenario.Errors](err)
-	if isInvalid && !invalid[0].IsConflict && len(c.Proposals) == 1 && !c.last().mitigation.isVariation {
-		a.invalid = append(a.invalid, c.Name+": "+invalid[0].Path+": "+invalid[0].Msg)
-	}
-	return err == nil
-}
-
-// variant returns c as a strategy of the scenario.
-func (c *Candidate) variant() scenario.Variant {
-	if c.isOwn() {
-		return scenario.Variant{Base: c.Name}
-	}
-	return scenario.Variant{Name: c.Name, Patch: c.Patch()}
-}
-
-// checkLibrary makes c a last resort if the client library has no option for one of its changes.
-func (a *advisor) checkLibrary(c *Candidate) {
-	var defaults patch.Patch
-	if a.screen != nil {
-		defaults = a.screen.defaults
-	}
-	if _, lacking := c.Settings.LibraryOptions(c.changes(), defaults); lacking != nil {
-		clause := c.Settings.LibraryName() + " has no option for " + text.List(lacking)
-		c.Result.Caveats = c.Result.Caveats.With(result.Caveat{Kind: result.LastResort, Text: clause})
-	}
-}
-
-// setResult gives c its own copy of the outcome of its trial.
-func (c *Candidate) setResult(r *result.Result) {
-	c.Result, c.Settings = new(r.Strategies[0]), c.trial.Settings()
-	c.Result.Caveats = c.guessedProcesses(c.trial.Written())
-}
-
-// run simulates a variation of a candidate's trial. It returns the cause if the search has been canceled.
-func (a *advisor) run(t lab.Trial) (*result.Result, error) {
-	r, err := a.lab.RunOne(a.ctx, t)
-	return r, cmp.Or(context.Cause(a.ctx), err)
-}
-
-// withFreshSeeds returns t with n seeds that the search does not use.
-func withFreshSeeds(t lab.Trial, n int) lab.Trial {
-	t.Seed, t.Seeds = t.Seed+freshSeeds, n
-	return t
-}
-
-// guessedProcesses returns a caveat if the effect of c depends on a number of client processes that s guesses.
-func (c *Candidate) guessedProcesses(s *scenario.Scenario) result.Caveats {
-	processes, _ := s.Written(c.Name, "client.processes")
-	isPerProcess := slices.ContainsFunc(c.Proposals, func(p Proposal) bool { return p.mitigation.perProcess })
-	if !isPerProcess || processes.Basis != result.Guessed {
-		return nil
-	}
-	return result.Caveats{condition("assumes only " + text.Plural(c.Settings.Client.Processes, "client process"))}
-}
+// findAllOptions is [advisor.findOptions] with the scenario's own strategies.
+func (a *advisor) findAllOptions() error { return a.findOptions(a.ownStrategies()...) }
 
 // report returns the advice so far.
 func (a *advisor) report() *result.Advice {
@@ -202,11 +131,11 @@ func (a *advisor) report() *result.Advice {
 		advice.InPlaceOf = baseline
 	}
 	advice.Suspects = judge(a.removals)
-	if worstMiss(a.original.Result) != nil || advice.Suspects != nil {
-		advice.Symptom = a.symptom(a.original.Result)
+	if a.plain.worst != nil || advice.Suspects != nil {
+		advice.Symptom = a.plain.symptom(a.original.Result)
 	}
-	if a.screen != nil {
-		advice.NotTried = slices.Compact(slices.Sorted(slices.Values(a.screen.notTried)))
+	if a.sweep != nil {
+		advice.NotTried = slices.Compact(slices.Sorted(slices.Values(a.sweep.notTried)))
 	}
 	if needsAdvice(a.original.Result) {
 		advice.RuledOut = a.search.ruledOut
@@ -214,9 +143,25 @@ func (a *advisor) report() *result.Advice {
 	if advice.Provider = a.original.Settings.Provider(); advice.Provider != "" && needsAdvice(a.original.Result) {
 		advice.Disallowed = a.disallowed(advice.Suspects)
 	}
-	leaders := a.search.leaders()
-	var options []*result.Strategy
+	a.addConfirmed(advice)
 	for _, c := range a.search.ranked() {
+		if a.isScreened() && c.plain == nil && r.Strategy(c.Name) == nil {
+			advice.Screened = append(advice.Screened, c.describe())
+		}
+	}
+	for _, name := range a.stopped { // A smaller amount of the same mitigation may have had its run.
+		if !slices.ContainsFunc(a.search.tried, func(c *Candidate) bool { return c.Name == name && c.plain == nil }) {
+			advice.Stopped = append(advice.Stopped, name)
+		}
+	}
+	return advice
+}
+
+// addConfirmed adds the options that have had a plain run.
+func (a *advisor) addConfirmed(advice *result.Advice) {
+	r, leaders := advice.Result, a.confirmed.leaders()
+	var options []*result.Strategy
+	for _, c := range a.confirmed.ranked() {
 		options = append(options, c.Result)
 		m := c.describe()
 		m.Recommended = slices.Contains(leaders, c)
@@ -228,8 +173,20 @@ func (a *advisor) report() *result.Advice {
 		r.Strategies = append(r.Strategies, *c.Result)
 		r.Order = append(r.Order, c.Name)
 	}
-	r.Decision = a.search.baseline.Decide(options)
-	return advice
+	r.Decision = a.confirmed.baseline.Decide(options)
+	if c := a.confirmed.stopgap(); c != nil {
+		advice.Stopgap = c.Name
+	}
+}
+
+// markAsPartial records that the search was interrupted. If no plain run has shown an improvement yet, it recommends
+// the option that leads on the screen.
+func (a *advisor) markAsPartial(advice *result.Advice) {
+	advice.Partial = true
+	leaders := a.search.leaders()
+	if advice.Result.Lead() == nil && len(leaders) > 0 && len(advice.Screened) > 0 {
+		advice.Screened[0].Recommended = advice.Screened[0].Name == leaders[0].Name
+	}
 }
 
 // describe returns what c changes, and how to add it to the scenario.

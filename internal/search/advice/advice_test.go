@@ -67,7 +67,7 @@ func (c adviceCase) check(t *testing.T, read reader) *result.Advice {
 	}
 	asked := &advisor{ctx: t.Context(), lab: lab.New(lab.Options{}), scenario: c.load(t, read)}
 	if c.sweeps {
-		asked.budget = screenBudget
+		asked.budget = sweepBudget
 	}
 	a, err := find(asked)
 	if err != nil {
@@ -228,6 +228,7 @@ func TestNoProblem(t *testing.T) {
 		t.Context(),
 		lab.New(lab.Options{}),
 		reading(strings.Replace(hotCounter, "12k/s", "1k/s", 1)).load(t),
+		nil,
 	)
 	if !errors.Is(err, ErrNoProblem) || a == nil || a.Result == nil || a.Mitigations != nil {
 		t.Errorf("got %+v, %v", a, err)
@@ -242,7 +243,7 @@ func TestSymptomKeepsItsQuantity(t *testing.T) {
 	}
 	slo := []result.Threshold{missed(metric.P99, 2000), missed(metric.MaxLatency, 3000)}
 	original := &result.Strategy{SLO: result.SLO{Thresholds: slo}}
-	a := &advisor{original: &Candidate{Result: original}, result: new(result.Result)}
+	a := objective{was: original, worst: worstMiss(original)}
 	if m := a.symptom(original); m == nil || m.Value != 3000 {
 		t.Errorf("got %v, want the maximum", m)
 	}

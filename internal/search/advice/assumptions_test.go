@@ -26,7 +26,7 @@ func TestOrderWithUnknownInput(t *testing.T) {
 name = "key skew"
 basis = "unknown"
 cases = [{ name = "one tag gets the load" }, { name = "one key gets it", set = ["workload.w.count=1"] }]`
-	a, err := Find(t.Context(), lab.New(lab.Options{}), reading(slowReads+unknown).load(t))
+	a, err := Find(t.Context(), lab.New(lab.Options{}), reading(slowReads+unknown).load(t), nil)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -44,7 +44,7 @@ cases = [{ name = "one tag gets the load" }, { name = "one key gets it", set = [
 func TestGuessedProcesses(t *testing.T) {
 	tier.Slow(t)
 	for basis, want := range map[string]bool{"": false, `basis.guessed = ["client.processes"]`: true} {
-		a, err := Find(t.Context(), lab.New(lab.Options{}), reading(slowReads+basis).load(t))
+		a, err := Find(t.Context(), lab.New(lab.Options{}), reading(slowReads+basis).load(t), nil)
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -48,6 +48,7 @@ const shortlist = 6
 //	cause WHAT                  what an experiment removed, as in "setting node.tls"; likewise trigger and cleared
 //	order NAME NAME...          all options
 //	tried NAME VERDICT          any option
+//	screened NAME               an option without a plain run
 //	recommended NAME SIDE       the first option, or its alternative
 //	second NAME                 that alternative
 //	refuted NAME                likewise last-resort
@@ -69,6 +70,9 @@ func adviceFacts(a *result.Advice) []string {
 	}
 	for _, s := range a.Suspects {
 		add("%s %s", s.Role, removed(s))
+	}
+	for _, m := range a.Screened {
+		add("screened %s", m.Name)
 	}
 	add("order %s", strings.Join(a.Result.Order[1:], " "))
 	for i, m := range a.Mitigations {

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"hotslot/internal/metric"
+	"hotslot/internal/rule"
 	"hotslot/internal/run/experiment"
 	"hotslot/internal/run/lab"
 	"hotslot/internal/scenario"
@@ -92,7 +93,9 @@ func (f formula) simulate(ctx context.Context, s *scenario.Scenario, _ experimen
 		st.SLO.Thresholds = append(st.SLO.Thresholds, t)
 	}
 	if missed != nil && o.finding != "" {
-		st.Diagnostics = []result.Diagnostic{{Rule: o.finding, Severity: result.Degraded, SLOs: missed}}
+		st.Diagnostics = []result.Diagnostic{
+			{Rule: o.finding, Strains: rule.Strains(o.finding), Severity: result.Degraded, SLOs: missed},
+		}
 	}
 	return &result.Result{
 		Seeds: []uint64{s.Seed}, Duration: settings.Duration.Seconds(), Strategies: []result.Strategy{st},

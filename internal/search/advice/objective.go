@@ -11,6 +11,52 @@ import (
 	"hotslot/result"
 )
 
+// An objective is the measurement by which experiments on a problem are judged.
+type objective struct {
+	was       *result.Strategy  // the run with the problem
+	worst     *result.Threshold // its threshold on that measurement, or nil if it misses none
+	indicator result.Indicator  // takes the place of a missed threshold
+}
+
+// in returns o for another run with the same problem.
+func (o objective) in(s *result.Strategy) objective {
+	if o.was = s; o.worst != nil {
+		o.worst = s.SLO.Find(o.worst.Quantity)
+	}
+	return o
+}
+
+// isMissedBy reports whether s misses the threshold of o, if that has one.
+func (o *objective) isMissedBy(s *result.Strategy) bool {
+	return o.worst == nil || isMissed(s, o.worst.Quantity)
+}
+
+// isMissed reports whether s is beyond its limit on q.
+func isMissed(s *result.Strategy, q result.Quantity) bool {
+	t := s.SLO.Find(q)
+	return t != nil && ranking.Excess(s, t) > 1
+}
+
+// refersTo reports whether the window of o begins or ends with the named event.
+func (o *objective) refersTo(event string) bool {
+	return o.worst != nil && (o.worst.Quantity.Window.FromEvent == event || o.worst.Quantity.Window.ToEvent == event)
+}
+
+// isInconclusive reports whether s leaves open what the run with the problem has settled. The problem may then merely
+// have left the measured period: it comes after the end of the run, or in an outage that never ends.
+func (o *objective) isInconclusive(s *result.Strategy) bool {
+	isNew := func(part result.Ref) bool { return !slices.Contains(o.was.SLO.Unfinished, part) }
+	if slices.ContainsFunc(s.SLO.Unfinished, isNew) {
+		return true
+	}
+	if o.worst == nil {
+		return false
+	}
+	now, fault := s.SLO.Find(o.worst.Quantity), s.Accounting.Fault
+	isUndecided := now != nil && now.Verdict == result.Inconclusive && o.worst.Verdict != result.Inconclusive
+	return isUndecided || o.worst.Quantity.OutsideOutages && fault != nil && !fault.Recovered
+}
+
 // worstMiss returns the most serious limit that s misses, or nil. The scenario's own objectives come before the
 // defaults. Among those, work that is lost or not done comes first, because the other metrics leave it out, and then
 // the largest excess.
@@ -37,13 +83,12 @@ func worstMiss(s *result.Strategy) *result.Threshold {
 }
 
 // symptom returns the measurement of s that shows the original strategy's problem, or nil if there is none.
-// It is that of its [worstMiss] or, if it misses nothing, its P99 or its indicator.
-func (a *advisor) symptom(s *result.Strategy) *result.Measurement {
+// It is that of the missed threshold or, if there is none, the P99 or the indicator.
+func (o *objective) symptom(s *result.Strategy) *result.Measurement {
 	const noticeable = 0.05 // share of the operations
-	was := a.original.Result
-	worst := worstMiss(was)
+	was, worst := o.was, o.worst
 	m := result.Measurement{Value: math.NaN()}
-	switch in := a.result.Indicator; {
+	switch in := o.indicator; {
 	case worst == nil && (in.HigherIsBetter || was.SLO.Verdict == result.Fail):
 	case worst == nil && was.Problem() != nil && was.Problem().Severity == result.Warning && s.HasLatency():
 		m = result.Measurement{Name: "P99", Unit: "us", Value: s.Latency.P99.Mean}
@@ -77,14 +122,13 @@ func (a *advisor) symptom(s *result.Strategy) *result.Measurement {
 
 // relief returns how much of the original strategy's problem is gone in s, from 0 to 1. That is the share of the way
 // from its symptom to the limit or, if it misses nothing, to 0. It is 0 unless the symptom is clearly better.
-func (a *advisor) relief(s *result.Strategy) float64 {
-	was := a.original.Result
-	worst := worstMiss(was)
-	before, after := a.symptom(was), a.symptom(s)
+func (o *objective) relief(s *result.Strategy) float64 {
+	was, worst := o.was, o.worst
+	before, after := o.symptom(was), o.symptom(s)
 	if before == nil || after == nil || after.Never || !was.Idle && s.NoOperations() {
 		return 0
 	}
-	change := ranking.Difference(a.result.Indicator.Metric.ID, false, []float64{before.Value}, []float64{after.Value})
+	change := ranking.Difference(o.indicator.Metric.ID, false, []float64{before.Value}, []float64{after.Value})
 	limit := 0.0
 	if worst != nil {
 		change, limit = ranking.Objective(worst, was, s), float64(worst.Limit)

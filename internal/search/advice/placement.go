@@ -75,7 +75,7 @@ func (p *problem) balanceSlots() edit {
 		return edit{}
 	}
 	l := p.slotLoad()
-	if p.is(rule.SlowCommand, rule.BigValues, rule.FanOut) && l.peak < targetUtilization {
+	if !p.is(rule.Imbalance, rule.HotKey, rule.HotSlot, rule.UnevenTags) && l.peak < targetUtilization {
 		return edit{} // The calls block the node rather than load it, and would do so anywhere.
 	}
 	e := set("cluster.balance", scenario.BalanceLoad)
@@ -100,7 +100,8 @@ func (p *problem) isolateSlot() edit {
 	return set("cluster.isolate", append(slices.Clone(p.Cluster.Isolate), name)).
 		plus(p.withPrimaries(p.Cluster.Primaries+1)).
 		onlyIf(name != "" && l.ofHottest < 1 && l.ofHottest <= worthMoving*l.ofOwner).
-		providedIf(p.cause.CausedBy == rule.Burst, "every burst goes to the same slot").
+		onlyIf(l.ofHottest >= (1-worthMoving)*l.ofOwner).
+		providedIf(p.isBurst(), "every burst goes to the same slot").
 		describe("add a shard, so that %s (slot %d) has one to itself", name, l.hottest.Slot)
 }
 
@@ -111,7 +112,7 @@ func (e edit) placesSlots() bool {
 
 // planMoves finds the slots to move for each option that helps and has a placement of its own.
 func (a *advisor) planMoves() (err error) {
-	for _, c := range a.search.ranked() {
+	for _, c := range a.confirmed.ranked() {
 		hasSlots := a.original.Settings.Cluster.HasSlots() && c.Settings.Cluster.HasSlots()
 		if !hasSlots || !c.Result.Improves || !(edit{patch: c.changes()}).placesSlots() {
 			continue

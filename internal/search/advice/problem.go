@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"hotslot/internal/patch"
+	"hotslot/internal/resource"
 	"hotslot/internal/rule"
 	"hotslot/internal/scenario"
 	"hotslot/internal/text"
@@ -88,6 +89,12 @@ func (p *problem) scaled(amount, factor float64) float64 {
 
 // is reports whether the cause has one of the given rules.
 func (p *problem) is(any ...result.Rule) bool { return slices.Contains(any, p.cause.Rule) }
+
+// strains reports whether the cause strains the given resource.
+func (p *problem) strains(r resource.Kind) bool { return slices.Contains(p.cause.Strains, r) }
+
+// isBurst reports whether the cause is a burst, or follows from one.
+func (p *problem) isBurst() bool { return p.is(rule.Burst) || p.cause.CausedBy == rule.Burst }
 
 // has reports whether the strategy has a diagnostic with one of the given rules, however harmless.
 func (p *problem) has(any ...result.Rule) bool {

@@ -37,7 +37,7 @@ func (c *Candidate) procedure(p Proposal) string {
 
 // disallowed returns the changes that a reader would miss among the options, because the managed service does not
 // allow them. These are the scenario's own strategies and, unless the servers have another fix that is free, the usual
-// fixes for the leading finding and the settings that helped in the screen. It omits a setting that is reported as a
+// fixes for the leading finding and the settings that helped in the sweep. It omits a setting that is reported as a
 // cause.
 func (a *advisor) disallowed(suspects []result.Suspect) (all []string) {
 	var covered patch.Patch
@@ -60,7 +60,7 @@ func (a *advisor) disallowed(suspects []result.Suspect) (all []string) {
 		}
 	}
 	isFree := func(c *Candidate) bool { return c.isSolution() && !c.addsCapacity() && c.side() == result.OnServers }
-	if slices.ContainsFunc(a.search.leaders(), isFree) {
+	if slices.ContainsFunc(a.confirmed.leaders(), isFree) {
 		return all
 	}
 	cause := cmp.Or(a.original.Result.Cause(), new(result.Diagnostic))
@@ -70,7 +70,7 @@ func (a *advisor) disallowed(suspects []result.Suspect) (all []string) {
 			add(p.mitigation.change, p.Settings)
 		}
 	}
-	for _, t := range cmp.Or(a.screen, new(screen)).tests {
+	for _, t := range cmp.Or(a.sweep, new(sweep)).tests {
 		if v := t.changes[0]; t.isHit && v.row != nil && !a.original.Settings.Allows(v.change()) {
 			action, _ := v.action(v.values[0])
 			add(action, v.change())

@@ -21,9 +21,9 @@ import (
 func TestReports(t *testing.T) {
 	checkFiles(t, "testdata/reports", func(t *testing.T, text string) answer {
 		l, s := lab.New(lab.Options{}), reading(text).load(t)
-		find := func() (*result.Advice, error) { return Find(t.Context(), l, s) }
+		find := func() (*result.Advice, error) { return Find(t.Context(), l, s, nil) }
 		if strings.Contains(text, "\n# Budget: small\n") {
-			find = (&advisor{ctx: t.Context(), lab: l, scenario: s, budget: screenBudget / 100}).find
+			find = (&advisor{ctx: t.Context(), lab: l, scenario: s, budget: sweepBudget / 100}).find
 		}
 		a, err := find()
 		if err != nil && !errors.Is(err, ErrNoProblem) || a.Invalid != nil {

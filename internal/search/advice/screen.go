@@ -2,79 +2,65 @@ package advice
 
 import (
 	"cmp"
-	"context"
-	"fmt"
-	"math"
 	"slices"
 
-	"hotslot/internal/patch"
-	"hotslot/internal/rule"
 	"hotslot/internal/run/lab"
-	"hotslot/internal/run/ranking"
-	"hotslot/internal/scenario"
 	"hotslot/result"
-	"hotslot/sim/fault"
 )
+
+// This file is the third stage of the search. The screen is the cheapest run that still shows the problem. It only
+// chooses what is worth a plain run: no figure or verdict in a report comes from it.
 
 const (
-	screenOperations = 20e3 // in a run that screens a setting, if so few show the problem
-	screenBudget     = 6e6  // operations for the settings that nothing has nominated, or about 20 CPU-seconds
-	overdraft        = 4    // how many times that budget the stated settings may take
-	maxHits          = 6    // most settings that go on to the tests for luck, and then to a plain run
+	screenOperations = 20e3 // in a run on the screen, if so few show the problem
+	shortScenario    = 1e6  // most operations of a plain run that every option gets; they take a few CPU-seconds
 )
 
-// A screen tries many settings with the cheapest run that still shows the problem. It only chooses what is worth a
-// plain run: no number in a report comes from it.
-type screen struct {
-	*advisor
-	trial    lab.Trial
-	spent    float64     // operations
-	defaults patch.Patch // of the settings that the original strategy states
+// isScreened reports whether the options and the suspects run on the screen before they get a plain run.
+func (a *advisor) isScreened() bool { return a.first != a.plain }
 
-	tests    []test // those on the original strategy, the best first
-	notTried []patch.Path
-}
-
-// A test is a run that varies one setting, or several together.
-type test struct {
-	changes []variation
-	outcome *result.Strategy
-	isHit   bool   // it helps, and not by luck
-	lacking string // the client library or the managed service, if it has no option for one of the changes
-}
-
-func (t test) patch() (p patch.Patch) {
-	for _, v := range t.changes {
-		p = p.Merge(v.change())
+// screenIfLong makes the options and the suspects run on the screen, if that saves much of a long time.
+func (a *advisor) screenIfLong() error {
+	if a.plain.cost() <= shortScenario {
+		return nil
 	}
-	return p
+	if err := a.chooseScreen(); err != nil {
+		return err
+	}
+	if 2*a.screen.cost() <= a.plain.cost() {
+		a.first, a.search.standings = a.screen, newStandings(new(*a.screen.was))
+	}
+	return nil
 }
 
-// newScreen chooses the run with which to try settings.
-func (a *advisor) newScreen() (*screen, error) {
-	plain := a.original.trial.Thinned(math.Inf(1))
-	s := &screen{advisor: a, trial: plain, defaults: a.statedDefaults()}
-	plain.Seeds = 1
-	short, err := a.lab.Shortened(plain)
+// chooseScreen sets a.screen, unless it is set. If no cheaper run shows the problem, that is the plain one.
+func (a *advisor) chooseScreen() error {
+	if a.screen != nil {
+		return nil
+	}
+	oneSeed := a.plain.trial
+	oneSeed.Seeds = 1
+	short, err := a.lab.Shortened(oneSeed)
 	if err != nil {
-		return nil, err
+		return err
 	}
-	cheaper := []lab.Trial{short.Thinned(screenOperations), plain.Thinned(screenOperations), short, plain}
+	cheaper := []lab.Trial{oneSeed.Excerpt(), oneSeed.ScaledDown(screenOperations), short}
 	slices.SortStableFunc(cheaper, func(x, y lab.Trial) int { return cmp.Compare(x.Operations(), y.Operations()) })
 	for _, t := range cheaper {
-		if t.Operations() >= s.trial.Operations() {
+		if t.Operations() >= a.plain.trial.Operations() {
 			break
 		}
-		outcomes, err := a.runAll(t)
-		if err != nil {
-			return nil, err
+		r, err := a.run(a.plain.limited(t))
+		if err != nil && !lab.CannotRun(err) {
+			return err
 		}
-		if outcomes[0] != nil && a.showsProblem(outcomes[0]) {
-			s.trial = t
-			break
+		if err == nil && a.showsProblem(&r.Strategies[0]) {
+			a.screen = newControl(t, r, a.plain.in(&r.Strategies[0]))
+			return nil
 		}
 	}
-	return s, nil
+	a.screen = a.plain
+	return nil
 }
 
 // showsProblem reports whether s has the same miss and the same leading finding as the original strategy, and misses
@@ -85,368 +71,19 @@ func (a *advisor) showsProblem(s *result.Strategy) bool {
 		return isMissed(s, t.Quantity) && !isMissed(was, t.Quantity)
 	})
 	cause := was.Cause()
-	return a.missesTheSame(s) && !missesMore && (cause == nil || s.Cause() != nil && s.Cause().Rule == cause.Rule)
+	return a.plain.isMissedBy(s) && !missesMore && (cause == nil || s.Cause() != nil && s.Cause().Rule == cause.Rule)
 }
 
-// missesTheSame reports whether s has the [worstMiss] of the original strategy, if that has one.
-func (a *advisor) missesTheSame(s *result.Strategy) bool {
-	worst := worstMiss(a.original.Result)
-	return worst == nil || isMissed(s, worst.Quantity)
-}
-
-// isMissed reports whether s is beyond its limit on q.
-func isMissed(s *result.Strategy, q result.Quantity) bool {
-	t := s.SLO.Find(q)
-	return t != nil && ranking.Excess(s, t) > 1
-}
-
-// statedDefaults returns the default of each setting of the deployment or its clients that the original strategy has
-// changed. The default of a client setting is that of the library.
-func (a *advisor) statedDefaults() (defaults patch.Patch) {
-	o := a.original
-	for _, stated := range o.trial.Written().Stated(o.Name) {
-		setting := scenario.Lookup(stated.Path)
-		if setting == nil ||
-			slices.ContainsFunc(definesTheCase, func(p patch.Path) bool { return p.Contains(stated.Path) }) {
-			continue
-		}
-		path := patch.Path(setting.Path)
-		without, err := a.load(o, patch.Set(path, patch.Default))
-		if err != nil || defaults.Touches(path) || !o.Settings.Applies(path) {
-			continue
-		}
-		if standard := without.Value(path); standard == nil || standard != o.Settings.Value(path) {
-			defaults = defaults.Set(path, cmp.Or[any](standard, patch.Default))
-		}
+// findOptions tries what the second stage proposes, the scenario's own strategies, and combinations of them.
+func (a *advisor) findOptions(own ...*Candidate) error {
+	if err := a.chooseScreen(); err != nil {
+		return err
 	}
-	return defaults
-}
-
-// definesTheCase lists the settings whose default would be another system, and not this one without a suspect.
-var definesTheCase = []patch.Path{"cluster.kind", "client.library", "node.type", "node.costs"}
-
-// load returns the settings of base with further changes.
-func (a *advisor) load(base *Candidate, p patch.Patch) (*scenario.Settings, error) {
-	t, err := lab.NewTrial(a.scenario, scenario.Variant{Name: "variant", Patch: base.Patch().Merge(p)})
-	if err != nil {
-		return nil, err
+	a.sweep = &sweep{advisor: a, defaults: a.statedDefaults()}
+	a.search.sweep = a.sweep.findHits
+	own = slices.DeleteFunc(own, func(c *Candidate) bool { return c.last().isDisallowed() })
+	if err := a.search.try(own...); err != nil {
+		return err
 	}
-	return t.Settings(), nil
-}
-
-// runAll is [lab.Lab.Outcomes] for the search. It returns the cause if that has been canceled.
-func (a *advisor) runAll(trials ...lab.Trial) ([]*result.Strategy, error) {
-	outcomes, err := a.lab.Outcomes(a.ctx, trials...)
-	return outcomes, cmp.Or(context.Cause(a.ctx), err)
-}
-
-// findHits is the [screener] of [Find].
-func (s *screen) findHits(base *Candidate, isThorough bool) (fixes [][]Proposal, err error) {
-	round, err := s.newRound(base)
-	if round == nil {
-		return nil, err
-	}
-	variations := round.affordable(isThorough)
-	tests, err := round.tryEach(variations)
-	if err != nil {
-		return nil, err
-	}
-	if base == s.original && !slices.ContainsFunc(tests, round.endsTheMiss) {
-		together, err := round.tryTogether(variations)
-		if err != nil {
-			return nil, err
-		}
-		tests = append(tests, together...)
-	}
-	slices.SortStableFunc(tests, compareTests)
-	if err := round.rejectLuck(tests); err != nil {
-		return nil, err
-	}
-	if base == s.original {
-		s.tests = tests
-	}
-	for _, t := range tests {
-		// Removing one of two causes is a step forward, even if the other keeps the metrics as bad as they were.
-		d := t.changes[0].namedBy
-		isStep := d != nil && isOvertaken(d, round.before, t.outcome) &&
-			round.progress(round.before, t.outcome) == result.IsSame
-		if fix := round.propose(t); (t.isHit || isStep) && fix != nil && !round.outlastsPartition(t) {
-			fixes = append(fixes, fix)
-		}
-	}
-	return fixes, nil
-}
-
-// A round is the screening of the settings of one candidate.
-type round struct {
-	*screen
-	base    *Candidate
-	control lab.Trial        // the run of base
-	before  *result.Strategy // its outcome
-	cost    float64          // its operations, counting the work of a storm of connections or gossip
-}
-
-// newRound runs the control for base. It returns nil if that cannot run.
-func (s *screen) newRound(base *Candidate) (*round, error) {
-	const eventsPerOperation = 4
-	control := s.trial.With(base.changes())
-	r, err := s.run(control)
-	if lab.CannotRun(err) {
-		return nil, nil
-	} else if err != nil {
-		return nil, err
-	}
-	cost := max(control.Operations(), float64(r.Simulated.Events)/eventsPerOperation)
-	control.MaxEvents = stormEvents(r)
-	return &round{s, base, control, &r.Strategies[0], cost}, nil
-}
-
-// stormEvents returns the number of events from which a variation of the runs in r counts as a storm of retries or
-// connections. That is no fix, and could take minutes to simulate.
-func stormEvents(r *result.Result) uint64 {
-	const factor, least = 4, 2_000_000
-	return max(least, factor*r.Simulated.Events/uint64(len(r.Seeds)))
-}
-
-// affordable returns the variations that a finding names, and as many others as the budget allows. The settings that
-// the scenario states may overdraw it. The rest are tried only if isThorough is set.
-func (r *round) affordable(isThorough bool) (all []variation) {
-	cost, isFirst := r.cost, r.base == r.original
-	for _, v := range r.base.variations(r.defaults) {
-		isStated := v.isStated && isFirst && r.spent+cost <= overdraft*r.budget
-		switch {
-		case r.base.changes().Touches(v.path):
-		case !r.base.Settings.Allows(v.change()) && !(isFirst && v.isNominated()): // It is neither a fix nor a suspect.
-		case v.namedBy != nil, isStated, isThorough && r.spent+cost <= r.budget:
-			r.spent += cost
-			all = append(all, v)
-		case isFirst:
-			r.notTried = append(r.notTried, v.path)
-		}
-	}
-	return all
-}
-
-// tryEach returns the best test of each variation. It starts with the most distant number, because if that makes no
-// difference, neither would the others.
-func (r *round) tryEach(all []variation) ([]test, error) {
-	var extremes, others []test
-	for _, v := range all {
-		extremes = append(extremes, test{changes: []variation{v.startingAt(len(v.values) - 1)}})
-	}
-	if err := r.simulate(extremes); err != nil {
-		return nil, err
-	}
-	for i, v := range all {
-		isInert := r.progress(r.before, extremes[i].outcome) == result.IsSame
-		for j, to := range v.values[:len(v.values)-1] {
-			if !isInert || !isNumber(to) || to == r.defaults.Get(v.path) {
-				others = append(others, test{changes: []variation{v.startingAt(j)}})
-			}
-		}
-	}
-	if err := r.simulate(others); err != nil {
-		return nil, err
-	}
-	var best []test
-	for _, v := range all {
-		tests := slices.DeleteFunc(slices.Concat(others, extremes), func(t test) bool {
-			return t.outcome == nil || t.changes[0].path != v.path || t.changes[0].isHigher != v.isHigher
-		})
-		if len(tests) > 0 {
-			best = append(best, slices.MinFunc(tests, isEnoughFirst))
-		}
-	}
-	return best, nil
-}
-
-// tryTogether returns the stated settings to their defaults all at once, in case each hides the effect of another.
-// If that ends the miss, it puts back those that make no difference. It returns at most one test.
-func (r *round) tryTogether(variations []variation) ([]test, error) {
-	var all []variation
-	for _, v := range variations {
-		i := slices.Index(v.values, r.defaults.Get(v.path))
-		if i >= 0 && v.row != nil && !v.isLastResort() {
-			all = append(all, v.startingAt(i))
-		}
-	}
-	var found []test
-	_, err := fewest(all, func(changes []variation) (bool, error) {
-		tests := []test{{changes: changes}}
-		err := r.simulate(tests)
-		if r.endsTheMiss(tests[0]) {
-			found = tests
-		}
-		return r.endsTheMiss(tests[0]), err
-	})
-	return found, err
-}
-
-// endsTheMiss reports whether t meets the SLO, or at least the objective that the original strategy misses the most.
-func (r *round) endsTheMiss(t test) bool {
-	return t.isEnough() || t.isHit && !r.missesTheSame(t.outcome)
-}
-
-// fewest returns the parts that are needed for isEnough to hold, or nil if all of them together are not enough. It is
-// for parts of which none is enough alone.
-func fewest[T any](parts []T, isEnough func([]T) (bool, error)) ([]T, error) {
-	if len(parts) < 2 {
-		return nil, nil
-	}
-	if ok, err := isEnough(parts); !ok || err != nil {
-		return nil, err
-	}
-	for i := len(parts) - 1; i >= 0 && len(parts) > 2; i-- {
-		fewer := slices.Delete(slices.Clone(parts), i, i+1)
-		ok, err := isEnough(fewer)
-		if err != nil {
-			return nil, err
-		} else if ok {
-			parts = fewer
-		}
-	}
-	return parts, nil
-}
-
-// simulate runs the tests whose settings are valid.
-func (r *round) simulate(tests []test) error {
-	var valid []*test
-	var trials []lab.Trial
-	for i := range tests {
-		t := &tests[i]
-		if settings, err := r.load(r.base, t.patch()); err == nil {
-			if _, lacking := settings.LibraryOptions(t.patch(), r.defaults); lacking != nil {
-				t.lacking = settings.LibraryName()
-			} else if !settings.Allows(t.patch()) {
-				t.lacking = settings.Provider()
-			}
-			valid, trials = append(valid, t), append(trials, r.control.With(t.patch()))
-		}
-	}
-	outcomes, err := r.runAll(trials...)
-	for i, outcome := range outcomes {
-		valid[i].outcome, valid[i].isHit = outcome, r.progress(r.before, outcome) == result.IsBetter
-	}
-	return err
-}
-
-// progress compares the outcomes before and after a change. A nil now means that the run failed, which is worse.
-func (r *round) progress(before, now *result.Strategy) result.Difference {
-	if now == nil {
-		return result.IsWorse
-	}
-	return r.search.baseline.Progress(before, now)
-}
-
-// isEnoughFirst orders the tests that meet the SLO before the other hits, and those before the rest. The nearest value
-// comes first among equals, so a drastic one is chosen only if it is needed and enough.
-func isEnoughFirst(a, b test) int {
-	return cmp.Or(ranking.TrueFirst(a.isHit, b.isHit), ranking.TrueFirst(a.isEnough(), b.isEnough()))
-}
-
-func (t test) isEnough() bool { return t.isHit && t.outcome.SLO.IsMet() }
-
-// compareTests orders the tests of different settings from best to worst.
-func compareTests(a, b test) int {
-	doublings := func(t test) float64 { return math.Ceil(math.Log2(max(1, t.outcome.SLO.Distance))) }
-	return cmp.Or(
-		ranking.TrueFirst(a.isHit, b.isHit),
-		cmp.Compare(doublings(a), doublings(b)),
-		ranking.TrueFirst(a.changes[0].isStated, b.changes[0].isStated),
-		ranking.TrueFirst(a.lacking == "", b.lacking == ""),
-	)
-}
-
-// rejectLuck keeps only the first hits, and only those that also help with other seeds, and when the faults strike
-// other shards. A run that lacks the problem says nothing. Neither does a victim for which no hit helps, such as
-// the only node that matters.
-func (r *round) rejectLuck(tests []test) error {
-	const fewestSeeds = 2
-	var hits []*test
-	for i := range tests {
-		if v := tests[i].changes[0]; tests[i].isHit && len(hits) >= maxHits && !v.isNominated() {
-			tests[i].isHit = false
-			r.notTried = append(r.notTried, v.path)
-		}
-		if tests[i].isHit {
-			hits = append(hits, &tests[i])
-		}
-	}
-	if hits == nil {
-		return nil
-	}
-	controls := []lab.Trial{withFreshSeeds(r.control, max(fewestSeeds, r.control.Seeds))}
-	for _, victims := range r.otherVictims() {
-		controls = append(controls, r.control.With(victims))
-	}
-	for i, control := range controls {
-		var changes []patch.Patch
-		for _, t := range hits {
-			changes = append(changes, t.patch())
-		}
-		all, err := r.lab.Compare(r.ctx, control, changes, r.search.baseline.Progress)
-		if err := cmp.Or(context.Cause(r.ctx), err); err != nil {
-			return err
-		}
-		helps := func(c lab.Comparison) bool { return c.Difference == result.IsBetter }
-		mustHelp := i == 0 || slices.ContainsFunc(all, helps)
-		for j, c := range all {
-			doesHarm := c.After == nil || c.Before.SLO.IsMet() && c.After.SLO.Verdict == result.Fail
-			hits[j].isHit = !doesHarm && (helps(c) || !mustHelp || !r.missesTheSame(c.Before))
-		}
-		hits = slices.DeleteFunc(hits, func(t *test) bool { return !t.isHit })
-	}
-	return nil
-}
-
-// outlastsPartition reports whether t helps by not noticing the scenario's partition before it heals. That is no fix,
-// because the next one may take longer. No rerun shows this reliably, since writes are lost only after the healing.
-func (r *round) outlastsPartition(t test) bool {
-	_, failureTimeout := r.base.Settings.FailureTimeout()
-	isPartition := func(e fault.Event) bool { return e.Do == fault.DoPartition && !e.When.Never() }
-	return t.changes[0].path == failureTimeout && t.changes[0].isHigher &&
-		slices.ContainsFunc(r.base.Settings.Events, isPartition) &&
-		r.before.Diagnostic(result.Minor, rule.FalseFailover) == nil
-}
-
-// otherVictims returns up to two patches that move all events to other shards. One of them moves the first event to
-// shard 0, which clients may prefer. It returns nil unless every event strikes one node that is given by its number.
-func (r *round) otherVictims() (all []patch.Patch) {
-	s := r.base.Settings
-	events := slices.DeleteFunc(slices.Clone(s.Events), func(e fault.Event) bool { return e.When.Never() })
-	if len(events) == 0 || slices.ContainsFunc(events, func(e fault.Event) bool {
-		return len(e.Nodes) != 1 || e.Others != nil || e.MovesSlots() ||
-			e.Nodes[0].Kind != fault.AtPrimary && e.Nodes[0].Kind != fault.AtReplica
-	}) {
-		return nil
-	}
-	shards := s.Cluster.Primaries
-	for _, shift := range slices.Compact([]int{1 % shards, (shards - events[0].Nodes[0].I) % shards}) {
-		var moved patch.Patch
-		for _, e := range events {
-			at := e.Nodes[0]
-			victim := fmt.Sprintf("primary %d", (at.I+shift)%shards)
-			if at.Kind == fault.AtReplica {
-				victim = fmt.Sprintf("replica %d.%d", (at.I+shift)%shards, at.J)
-			}
-			moved = moved.Set(patch.Event(e.Name).Join("node"), victim)
-		}
-		if _, err := r.load(r.base, moved); err == nil && shift != 0 {
-			all = append(all, moved)
-		}
-	}
-	return all
-}
-
-// propose returns the changes of t as mitigations, or nil if users could not make one of them.
-func (r *round) propose(t test) (all []Proposal) {
-	for _, v := range t.changes {
-		p, ok := v.propose(r.base)
-		isUndone := v.values[0] == r.defaults.Get(v.path)
-		if !ok || t.lacking != "" || v.row.IsQuirk && !isUndone && r.base.Settings.Client.Library == "" {
-			return nil
-		}
-		all = append(all, p)
-	}
-	return all
+	return a.search.explore()
 }

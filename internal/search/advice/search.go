@@ -14,10 +14,9 @@ import (
 )
 
 const (
-	maxParts        = 3 // most mitigations in a combination
-	maxBases        = 4 // most candidates to build on
-	maxStrength     = 2 // how often the amount of a mitigation may be raised
-	maxCombinations = 2 // most combinations to list for each verdict
+	maxParts    = 3 // most mitigations in a combination
+	maxBases    = 4 // most candidates to build on
+	maxStrength = 2 // how often the amount of a mitigation may be raised
 )
 
 // A Candidate is a strategy to try: the original one with some mitigations applied.
@@ -36,6 +35,8 @@ type Candidate struct {
 	isExtended bool               // the search has tried adding to it
 	stuckOn    *result.Diagnostic // why it does not recover from a failure, if its retest found that
 	retest     *result.Retest     // nil until it has been retested
+	plain      *Candidate         // if Result is from the screen, the same option with a plain run, once it has had one
+	screened   *Candidate         // the reverse of plain
 	moves      []result.SlotMove  // see [result.Mitigation.Moves]
 }
 
@@ -43,7 +44,7 @@ type Candidate struct {
 type Workbench struct {
 	// Load returns the settings of a candidate, or an error if they are invalid.
 	Load func(*Candidate) (*scenario.Settings, error)
-	// Run simulates candidates. It leaves the Result nil if a candidate is invalid or too large to simulate.
+	// Run simulates candidates. It leaves the Result nil if a candidate is invalid, too large or unfinished.
 	Run func([]*Candidate) error
 	// Allows reports whether a proposal may be tried.
 	Allows func(Proposal) bool
@@ -54,32 +55,30 @@ type Workbench struct {
 // It returns the candidates in their order, without the combinations that are no better than
 // some of their parts. If a run fails, it returns those so far along with the error.
 func Explore(original *Candidate, w Workbench) ([]*Candidate, error) {
-	s := newSearch(original, w)
+	s := newSearch(original, newStandings(original.Result), w)
 	err := s.explore()
 	return s.ranked(), err
 }
 
-// A screener returns the changes to the settings of base that are worth a run. Each is one or more proposals. Unless
-// isThorough is set, it considers only the settings that there is a reason to suspect.
-type screener func(base *Candidate, isThorough bool) ([][]Proposal, error)
+// A sweeper returns the changes to the settings of base that are worth a run. Each is one or more proposals.
+type sweeper func(base *Candidate, upTo relevance) ([][]Proposal, error)
 
 // A search is a best-first search over sets of mitigations. It tries each mitigation alone, and then adds to the
 // most promising candidate, until what is left could win only by its margin.
 type search struct {
 	Workbench
+	*standings
 	original *Candidate
 	today    *scenario.Settings // of the original, as the workbench loads them
-	baseline *ranking.Baseline
-	screen   screener
-	tried    []*Candidate // for each set of mitigations, the amounts that did best
-	ruledOut []string     // see [result.Advice.RuledOut]
-	bases    int          // number of candidates that have been extended, including the original
+	sweep    sweeper
+	ruledOut []string // see [result.Advice.RuledOut]
+	bases    int      // number of candidates that have been extended, including the original
 }
 
-func newSearch(original *Candidate, w Workbench) *search {
-	s := &search{Workbench: w, original: original, baseline: ranking.NewBaseline(original.Result)}
+func newSearch(original *Candidate, results *standings, w Workbench) *search {
+	s := &search{Workbench: w, standings: results, original: original}
 	s.today, _ = w.Load(original) // It has already run.
-	s.screen = func(base *Candidate, _ bool) ([][]Proposal, error) { return base.namedSettings(), nil }
+	s.sweep = func(base *Candidate, _ relevance) ([][]Proposal, error) { return base.namedSettings(), nil }
 	return s
 }
 
@@ -91,11 +90,7 @@ func (s *search) explore() error {
 		if err := s.try(s.additionsTo(base, s.fromTable(base))...); err != nil {
 			return err
 		}
-		// The table knows steady load well. It cannot know which setting matters when something fails.
-		isSolved := slices.ContainsFunc(s.tried, (*Candidate).isSolution)
-		hasEvents := base == s.original && len(base.Result.Accounting.Events) > 0
-		isThorough := (!isSolved && s.bases <= 2 || hasEvents) && s.couldLead(base)
-		settings, err := s.screen(base, isThorough)
+		settings, err := s.sweep(base, s.breadth(base))
 		if err != nil {
 			return err
 		}
@@ -104,6 +99,19 @@ func (s *search) explore() error {
 		}
 	}
 	return s.tryParts()
+}
+
+// breadth returns the least relevant settings that are worth trying on base.
+func (s *search) breadth(base *Candidate) relevance {
+	const earlyBases = 2
+	isSolved := slices.ContainsFunc(s.tried, (*Candidate).isSolution)
+	switch {
+	case s.bases > earlyBases || !s.couldLead(base):
+		return nominated
+	case isSolved:
+		return related
+	}
+	return unrelated
 }
 
 // nextBase returns the candidate to add to next, or nil. Those that remove a cause come first.
@@ -167,7 +175,10 @@ func isSameChange(a, b patch.Patch) bool {
 // couldLead reports whether base with more changes, if that works, could be recommended for more than its margin:
 // its price would be better than that of every solution so far, or it would be the first without a catch.
 func (s *search) couldLead(base *Candidate, more ...Proposal) bool {
-	least := s.baseline.Price(base.Result)
+	least := s.baseline.OwnPrice()
+	if base != s.original {
+		least = s.baseline.Price(base.Result)
+	}
 	for _, p := range more {
 		least = least.With(p.Caveats, p.mitigation.addsCapacity)
 	}
@@ -248,12 +259,13 @@ func (s *search) try(candidates ...*Candidate) error {
 	if len(all) == 0 {
 		return nil
 	}
-	if err := s.Run(all); err != nil {
-		return err
-	}
+	err := s.Run(all)
 	all = slices.DeleteFunc(all, func(c *Candidate) bool { return c.Result == nil })
 	for _, c := range all {
 		s.record(c)
+	}
+	if err != nil {
+		return err
 	}
 	var stronger []*Candidate
 	for _, c := range all {
@@ -266,19 +278,6 @@ func (s *search) try(candidates ...*Candidate) error {
 		}
 	}
 	return s.try(stronger...)
-}
-
-// record assesses c. It keeps c unless a smaller amount of the same mitigations does as well, or c takes a setting
-// further without meeting the SLO.
-func (s *search) record(c *Candidate) {
-	c.Result.Caveats = c.Result.Caveats.With(c.caveats()...)
-	c.Result.AsksForLess = c.asksForLess()
-	s.baseline.Assess(c.Result)
-	if i := slices.IndexFunc(s.tried, c.hasSameParts); i < 0 {
-		s.tried = append(s.tried, c)
-	} else if s.achievesMore(c, s.tried[i]) && (c.Result.SLO.IsMet() || !c.last().mitigation.isVariation) {
-		s.tried[i] = c
-	}
 }
 
 // refute records that c has failed a further test, and searches on. It starts with a larger amount of c or, if c does
@@ -308,7 +307,7 @@ func (s *search) repairs(c *Candidate) (all []*Candidate) {
 	base := problem{Settings: c.Settings, outcome: c.Result}
 	for _, t := range table {
 		for i := range t.rows {
-			if m := &t.rows[i]; slices.Contains(m.fixes, c.stuckOn.Rule) && len(c.Proposals) < maxParts {
+			if m := &t.rows[i]; m.removes(c.stuckOn) && len(c.Proposals) < maxParts {
 				p, ok := m.adapt(base.withCause(c.stuckOn))
 				isSafe := ok && p.Caveats.Catches() == nil && !p.isDisallowed()
 				if isSafe && p.affectsRecovery() && !c.changes().Touches(p.main()) {
@@ -318,16 +317,6 @@ func (s *search) repairs(c *Candidate) (all []*Candidate) {
 		}
 	}
 	return all
-}
-
-// achievesMore reports whether c is worth its further or larger changes, compared with lesser. If both miss the SLO,
-// that takes a whole step of the order, which chance rarely gives, and not just crossing into the next.
-func (s *search) achievesMore(c, lesser *Candidate) bool {
-	now, was := c.Result, lesser.Result
-	if now.Improves && now.SLO.IsMet() && !was.SLO.IsMet() { // Even as a last resort, that is worth knowing.
-		return true
-	}
-	return s.baseline.Outranks(now, was) && (now.SLO.IsMet() || !was.Improves || 2*now.SLO.Distance <= was.SLO.Distance)
 }
 
 // isPromising reports whether c is a step forward. Removing one of two causes is, even if the
@@ -355,63 +344,6 @@ func (s *search) tryParts() error {
 		}
 	}
 	return s.try(parts...)
-}
-
-// ranked returns every single mitigation and the leading combinations, in their order.
-func (s *search) ranked() (listed []*Candidate) {
-	all := slices.SortedFunc(slices.Values(s.tried), func(a, b *Candidate) int {
-		return s.baseline.Compare(a.Result, b.Result)
-	})
-	combinations := map[result.Verdict]int{}
-	for _, c := range all {
-		isNeedless := slices.ContainsFunc(all, func(part *Candidate) bool {
-			return part != c && part.isPartOf(c) && !s.achievesMore(c, part)
-		})
-		// Always list single mitigations and refuted options, so that the report can show why they were rejected.
-		if len(c.Proposals) == 1 || c.Result.IsRefuted() {
-			listed = append(listed, c)
-		} else if c.Result.Improves && !isNeedless && combinations[c.Result.SLO.Verdict] < maxCombinations {
-			listed = append(listed, c)
-			combinations[c.Result.SLO.Verdict]++
-		}
-	}
-	return listed
-}
-
-// leaders returns the candidates to recommend: the first and, if it is another, the best one with the least drawback.
-func (s *search) leaders() []*Candidate {
-	all := slices.DeleteFunc(s.ranked(), func(c *Candidate) bool { return !c.Result.Improves })
-	if len(all) == 0 {
-		return nil
-	}
-	safest := slices.MinFunc(all, func(a, b *Candidate) int { return cmp.Compare(a.drawback(), b.drawback()) })
-	return slices.Compact([]*Candidate{all[0], safest})
-}
-
-// A drawback is a reason to want an alternative to an option. A greater one is worse.
-type drawback int
-
-const (
-	noDrawback drawback = iota
-	hasCatch
-	leavesOutWork // that its caveat calls unnecessary
-	isNoSolution
-	missesSLO
-)
-
-// drawback returns the worst drawback of c.
-func (c *Candidate) drawback() drawback {
-	switch {
-	case !c.Result.SLO.IsMet():
-		return missesSLO
-	case !c.isSolution():
-		return isNoSolution
-	case c.Result.AsksForLess != nil:
-		return leavesOutWork
-	case c.Result.HasCatch():
-		return hasCatch
-	}
-	return noDrawback
 }
 
 // side returns where the changes of c are made.

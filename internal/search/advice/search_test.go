@@ -194,7 +194,7 @@ func TestScreen(t *testing.T) {
 			Has: last-resort no-tls`},
 	} {
 		t.Run(name, func(t *testing.T) {
-			a, err := Find(t.Context(), test.formula.lab(), reading(writes+test.text).load(t))
+			a, err := Find(t.Context(), test.formula.lab(), reading(writes+test.text).load(t), nil)
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -258,9 +258,9 @@ func TestInterruptedSearch(t *testing.T) {
 		}
 		return fastIf(r.Node.IOThreads > 1, rule.Load)
 	})
-	a, err := Find(ctx, f.lab(), reading(writes).load(t))
+	a, err := Find(ctx, f.lab(), reading(writes).load(t), nil)
 	if !errors.Is(err, context.Canceled) || a == nil || !a.Partial || a.Mitigations == nil ||
-		a.Mitigations[0].Retest.Rerun != nil {
+		a.Mitigations[0].Retest != nil {
 		t.Errorf("got %+v, %v", a, err)
 	}
 }
@@ -300,7 +300,7 @@ func TestStartingStrategy(t *testing.T) {
 		return fastIf(r.rate("w") < 400*float64(r.Cluster.Primaries), rule.Load)
 	})
 	for more, want := range map[string]string{"": "baseline", "[strategy.peak]\nworkload.w.rate = '2k/s'": "peak"} {
-		a, err := Find(t.Context(), f.lab(), reading(writes+strategies+more).load(t))
+		a, err := Find(t.Context(), f.lab(), reading(writes+strategies+more).load(t), nil)
 		if a == nil {
 			t.Fatal(err)
 		}
@@ -323,7 +323,7 @@ func TestOwnStrategyWithoutADescription(t *testing.T) {
 
 func TestEffectOfAClientSettingIsAnAction(t *testing.T) {
 	f := formula(func(r run) outcome { return fastIf(!r.Client.Stateless, "") })
-	a, err := Find(t.Context(), f.lab(), reading(writes+"client.stateless = true").load(t))
+	a, err := Find(t.Context(), f.lab(), reading(writes+"client.stateless = true").load(t), nil)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -11,7 +11,6 @@ import (
 
 	"hotslot/internal/patch"
 	"hotslot/internal/rule"
-	"hotslot/internal/run/ranking"
 	"hotslot/internal/scenario"
 	"hotslot/internal/scenario/diff"
 	"hotslot/result"
@@ -25,12 +24,32 @@ type variation struct {
 	values   []any            // the nearest first
 	isHigher bool
 
-	isStated bool               // the scenario has changed the setting from its default
-	namedBy  *result.Diagnostic // the finding that names the setting, or nil
+	isStated  bool               // the scenario has changed the setting from its default
+	namedBy   *result.Diagnostic // the finding that names the setting, or nil
+	isRelated bool               // it affects a resource that some finding strains
 }
 
-// variations returns the changes to the settings that apply to c. Those that the scenario states or a finding names
-// come first. The patch holds the defaults of the stated settings.
+// A relevance says how much reason there is to try a setting. A greater value means less.
+type relevance int
+
+const (
+	nominated relevance = iota // the scenario states it, or a finding names it
+	related                    // see [variation]
+	unrelated
+)
+
+func (v variation) relevance() relevance {
+	switch {
+	case v.isNominated():
+		return nominated
+	case v.isRelated:
+		return related
+	}
+	return unrelated
+}
+
+// variations returns the changes to the settings that apply to c. The most relevant come first.
+// The patch holds the defaults of the stated settings.
 func (c *Candidate) variations(defaults patch.Patch) (all []variation) {
 	var paths []patch.Path
 	for _, d := range defaults {
@@ -41,6 +60,7 @@ func (c *Candidate) variations(defaults patch.Patch) (all []variation) {
 			paths = append(paths, row.Path)
 		}
 	}
+	findings := suspects(c.Result)
 	for _, path := range paths {
 		v := variation{
 			path:    path,
@@ -48,10 +68,13 @@ func (c *Candidate) variations(defaults patch.Patch) (all []variation) {
 			from:    c.Settings.Value(path),
 			namedBy: namedBy(c.Result, path),
 		}
+		v.isRelated = v.row != nil && slices.ContainsFunc(findings, func(d result.Diagnostic) bool {
+			return resources(v.row.Relieves).helpWith(&d)
+		})
 		all = append(all, v.inEachDirection(defaults.Get(path))...)
 	}
 	all = append(all, newerLibrary(c.Settings)...)
-	slices.SortStableFunc(all, func(a, b variation) int { return ranking.TrueFirst(a.isNominated(), b.isNominated()) })
+	slices.SortStableFunc(all, func(a, b variation) int { return cmp.Compare(a.relevance(), b.relevance()) })
 	return all
 }
 
@@ -61,7 +84,13 @@ func newerLibrary(s *scenario.Settings) []variation {
 	if len(releases) < 2 || !strings.Contains(s.Client.Library, "@") || releases[0] == s.Client.Library {
 		return nil
 	}
-	upgrade := variation{path: "client.library", from: s.Client.Library, values: []any{releases[0]}, isHigher: true}
+	upgrade := variation{
+		path:      "client.library",
+		from:      s.Client.Library,
+		values:    []any{releases[0]},
+		isHigher:  true,
+		isRelated: true,
+	}
 	upgrade.row = &diff.Adjustable{Higher: diff.Price{Caveat: result.Caveat{
 		Kind: result.SideEffect, Text: "the new release has other defaults, and may have another API",
 	}}}
@@ -230,7 +259,7 @@ func (v variation) action(to any) (_ string, isInWords bool) {
 	case own != "":
 		return own, true
 	case whenOn != "":
-		return "do not " + whenOn, true
+		return "no longer " + whenOn, true
 	case to == true:
 		return "turn on " + subject, hasTerm
 	case to == false:
@@ -278,11 +307,11 @@ func (v variation) propose(base *Candidate) (Proposal, bool) {
 	return p, ok && v.row != nil
 }
 
-// namedSettings returns the variations of the settings that the findings of c name. It is the [screener] for searches
+// namedSettings returns the variations of the settings that the findings of c name. It is the [sweeper] for searches
 // that cannot afford to try the others.
 func (c *Candidate) namedSettings() (all [][]Proposal) {
 	for _, v := range c.variations(nil) {
-		// Without a screen to find the smallest change that is enough, start with the usual value.
+		// Without a sweep to find the smallest change that is enough, start with the usual value.
 		isDefault := func(to any) bool { return patch.Literal(to) == scenario.Lookup(v.path).Default }
 		v = v.startingAt(max(0, slices.IndexFunc(v.values, isDefault)))
 		if p, ok := v.propose(c); ok && v.namedBy != nil && !v.row.IsQuirk && !v.isLastResort() {

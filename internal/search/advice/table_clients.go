@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"hotslot/internal/patch"
+	"hotslot/internal/resource"
 	"hotslot/internal/rule"
 	"hotslot/internal/scenario"
 	"hotslot/internal/scenario/schema"
@@ -24,7 +25,7 @@ import (
 
 var topologyMitigations = []mitigation{{
 	name:     "topology-refresh",
-	fixes:    causes{rule.StaleSlotMap, rule.OldAddress, rule.Redirects, rule.NodeDown},
+	relieves: resources{resource.Routing, resource.RecoveryTime},
 	when:     "a cluster client does not reload its slot map promptly after MOVED, a lost connection or a timeout",
 	change:   "reload the slot map after redirections and errors, and periodically",
 	tradeOff: "the nodes answer more topology queries",
@@ -51,17 +52,14 @@ var topologyMitigations = []mitigation{{
 			alsoIf(p.is(rule.OldAddress) && c.Pool.ConnectTimeout > time.Second, "client.pool.connect_timeout", "1s",
 				"give up a connection attempt after 1 s")
 		// While a primary is down, no slot map has a node that serves its slots. A dead replica can be avoided at once.
-		return e.onlyIf(p.usesSlotMap() && !c.Stateless && (!p.is(rule.NodeDown) || p.isOnReplica())).
+		return e.onlyIf(p.usesSlotMap() && !c.Stateless && (p.strains(resource.Routing) || p.isOnReplica())).
 			describe("reload the slot map after redirections and errors, and every %s", inWords(interval))
 	},
 }}
 
-// connectionCosts lists the causes that come from opening too many connections.
-var connectionCosts = causes{rule.ConnectionStorm, rule.TLSHandshakes, rule.MaxClients}
-
 var connectionMitigations = []mitigation{{
 	name:     "reconnect-backoff",
-	fixes:    causes{rule.ConnectionStorm, rule.TLSHandshakes},
+	relieves: resources{resource.Connections},
 	when:     "clients reopen lost connections with little or no delay",
 	change:   "reconnect with exponential backoff and jitter",
 	tradeOff: "clients take longer to reconnect after a long outage",
@@ -78,11 +76,10 @@ var connectionMitigations = []mitigation{{
 			onlyIf(pool.Backoff == 0 || pool.BackoffMax > 0 && pool.BackoffMax < 10*time.Second)
 	},
 }, {
-	name:   "shared-connections",
-	fixes:  connectionCosts,
-	eases:  causes{rule.PoolExhausted},
-	when:   "each connection carries one command at a time",
-	change: "multiplex all commands over one connection per node",
+	name:     "shared-connections",
+	relieves: resources{resource.Connections, resource.Pool},
+	when:     "each connection carries one command at a time",
+	change:   "multiplex all commands over one connection per node",
 	tradeOff: "the client library must support it, a slow reply delays those behind it, " +
 		"and blocking commands and WATCH need their own connections",
 	caveat: "the cost of reconnecting is not simulated",
@@ -96,7 +93,7 @@ var connectionMitigations = []mitigation{{
 	},
 }, {
 	name:     "retry-backoff",
-	fixes:    causes{rule.RetryStorm},
+	relieves: resources{resource.NodeCPU, resource.Link},
 	when:     "clients retry within 100 ms or without jitter",
 	change:   "retry at most twice, with exponential backoff and full jitter",
 	tradeOff: "a retried command takes longer, and fails after the second retry",
@@ -105,11 +102,12 @@ var connectionMitigations = []mitigation{{
 		return set("client.retry_backoff", "500ms").and("client.retry_backoff_max", "5s").
 			and("client.retry_jitter", "full").
 			andIf(c.Retries > 2, "client.retries", 2).
+			onlyIf(p.outcome.Client.Retries > 0).
 			onlyIf(c.Retries > 0 && (c.RetryBackoff < 100*time.Millisecond || c.RetryJitter == client.JitterNone))
 	},
 }, {
 	name:     "client-timeout",
-	fixes:    causes{rule.StaleSlotMap, rule.NodeDown, rule.Partition, rule.FailedFlush},
+	relieves: resources{resource.RecoveryTime},
 	when:     "commands hang because the client has no timeout",
 	change:   "time out commands after 1 s, and retry them with backoff for about 40 s",
 	tradeOff: "requests wait out an outage, and a reply that takes longer is given up",
@@ -118,9 +116,9 @@ var connectionMitigations = []mitigation{{
 			onlyIf(p.Client.Timeout == 0 && (p.hangs() || p.has(rule.FailedFlush)))
 	},
 }, {
-	name:  "fail-fast",
-	fixes: causes{rule.PoolExhausted},
-	eases: causes{rule.NodeDown, rule.Partition, rule.StaleSlotMap, rule.Stall},
+	name:      "fail-fast",
+	relieves:  resources{resource.Pool, resource.RecoveryTime, resource.NodeStalls},
+	isGeneric: true,
 	when: "commands wait at least 500 ms for a timeout, which blocks the application's workers " +
 		"or misses a latency SLO",
 	change:   "time out commands, connection attempts and waits for a connection after 100 ms, and retry at most once",
@@ -141,8 +139,7 @@ var connectionMitigations = []mitigation{{
 	},
 }, {
 	name:     "no-proxy",
-	fixes:    causes{rule.Stall, rule.NodeDown, rule.NoReplica, rule.Partition},
-	eases:    causes{rule.Proxy},
+	relieves: resources{resource.ProxyCPU, resource.RecoveryTime, resource.NodeStalls},
 	when:     "clients reach a cluster through a proxy",
 	change:   "connect to the nodes directly instead of through the proxy",
 	tradeOff: "the application needs a cluster client",
@@ -152,7 +149,7 @@ var connectionMitigations = []mitigation{{
 	},
 }, {
 	name:         "more-proxies",
-	fixes:        causes{rule.Proxy},
+	relieves:     resources{resource.ProxyCPU},
 	when:         "the proxy is saturated",
 	change:       "add proxy instances",
 	addsCapacity: true,
@@ -162,7 +159,7 @@ var connectionMitigations = []mitigation{{
 	},
 }, {
 	name:         "more-processes",
-	fixes:        causes{rule.ClientCPU, rule.Bandwidth},
+	relieves:     resources{resource.ClientCPU, resource.Link},
 	when:         "the CPU or the network interface of the client processes is saturated",
 	change:       "run at least twice as many client processes",
 	tradeOff:     "the nodes get more connections",
@@ -175,28 +172,22 @@ var connectionMitigations = []mitigation{{
 		n = int(math.Ceil(p.scaleFactor() * float64(n)))
 		return set(path, n).
 			// More processes add bandwidth only if the saturated interface is a client's.
-			onlyIf(n <= 10_000 && (p.is(rule.ClientCPU) || p.cause.Name(result.ClientRef) != "")).
+			onlyIf(n <= 10_000 && (p.strains(resource.ClientCPU) || p.cause.Name(result.ClientRef) != "")).
 			describe("spread the load over %d client processes", n)
 	},
 }, {
 	name:         "own-processes",
-	fixes:        causes{rule.SharedPool},
-	when:         "requests wait behind another workload in a shared connection pool",
+	relieves:     resources{resource.Pool, resource.ClientCPU, resource.NodeCPU},
+	when:         "requests wait behind another workload in a shared pool, or share their processes with a job",
 	change:       "run that workload in client processes of its own",
 	tradeOff:     "the workload needs a deployment of its own, and the nodes get more connections",
 	addsCapacity: true,
-	apply: func(p *problem) edit {
-		// It keeps as many pools as it uses now, so that it is no slower.
-		w := p.culprit
-		n := min(p.ProcessesOf(w), cmp.Or(w.Workers, math.MaxInt))
-		return set(patch.Workload(w.Name).Join("processes"), n).onlyIf(w.Processes == 0).
-			describe("run %s in %s of its own", w.Name, text.Plural(n, "client process"))
-	},
+	apply:        (*problem).ownProcesses,
 }}
 
 var cacheMitigations = []mitigation{{
 	name:     "warm-cache",
-	fixes:    causes{rule.Database},
+	relieves: resources{resource.Origin},
 	when:     "the cache starts empty",
 	change:   "load the cache before it receives traffic",
 	tradeOff: "loading takes time and database capacity, which is not simulated",
@@ -204,10 +195,10 @@ var cacheMitigations = []mitigation{{
 		return set("origin.warm", true).onlyIf(p.Origin.Enabled() && p.Origin.StartsEmpty())
 	},
 }, {
-	name:   "ttl-jitter",
-	fixes:  causes{rule.Database, rule.Expiration},
-	when:   "many keys have the same TTL",
-	change: "vary each TTL at random by 25%",
+	name:     "ttl-jitter",
+	relieves: resources{resource.Origin, resource.NodeCPU},
+	when:     "many keys have the same TTL",
+	change:   "vary each TTL at random by 25%",
 	apply: func(p *problem) edit {
 		lacksJitter := func(c *cache.Config) bool { return c.Entries > 0 && c.TTL.Mean() > 0 && c.Jitter < 0.1 }
 		return set("origin.jitter", 0.25).
@@ -219,11 +210,11 @@ var cacheMitigations = []mitigation{{
 					providedIf(w.Purpose != workloads.PurposeCache,
 						"keys may expire early or late, unlike a lock or a limit").
 					onlyIf(ttl > 0 && w.TTL == sim.Constant(ttl))
-			})).onlyIf(numKeys(p.culprit) > 1)
+			})).onlyIf(numKeys(p.culprit) > 1 && (p.strains(resource.Origin) || p.has(rule.Expiration)))
 	},
 }, {
 	name:     "request-coalescing",
-	fixes:    causes{rule.Database, rule.HotKey, rule.HotSlot, rule.Bandwidth, rule.BigValues},
+	relieves: resources{resource.Origin, resource.NodeCPU, resource.Link},
 	when:     "the busy workload reads with GET or MGET; for big values, they must miss a local cache",
 	change:   "merge concurrent reads of the same key into one request in each process",
 	tradeOff: "a read can share a reply to a request that was sent before it, and so miss a recent write",
@@ -231,12 +222,13 @@ var cacheMitigations = []mitigation{{
 		if p.is(rule.Bandwidth, rule.BigValues) && p.CacheOf(p.culprit).Entries == 0 {
 			return edit{}
 		}
-		return p.coalesceReads().onlyIf(isCacheable(p.culprit) && !p.CacheOf(p.culprit).Coalesces())
+		return p.coalesceReads().onlyIf(isCacheable(p.culprit) && !p.CacheOf(p.culprit).Coalesces()).
+			onlyIf(p.strains(resource.Origin) || p.hasKeysToCache())
 	},
 	perProcess: true,
 }, {
 	name:     "stampede-lock",
-	fixes:    causes{rule.Database},
+	relieves: resources{resource.Origin},
 	when:     "any process that misses queries the database",
 	change:   "take a lock with SET NX before querying the database",
 	tradeOff: "if the holder of a lock dies, readers wait until the lock expires",
@@ -245,10 +237,10 @@ var cacheMitigations = []mitigation{{
 			onlyIf(p.Origin.Enabled() && p.Origin.LockTTL == 0)
 	},
 }, {
-	name:   "no-local-cache",
-	fixes:  causes{rule.StaleReads, rule.Tracking, rule.Load, rule.HotKey},
-	when:   "a local cache serves less than 20% of the reads of keys that change",
-	change: "turn off the local cache",
+	name:     "no-local-cache",
+	relieves: resources{resource.Freshness, resource.NodeCPU},
+	when:     "a local cache serves less than 20% of the reads of keys that change",
+	change:   "turn off the local cache",
 	apply: func(p *problem) edit {
 		written := p.outcome.Cost.StaleRate > 0 || p.outcome.Cost.Invalidations > 0
 		return p.setInCaches("cache.entries", 0, func(c *cache.Config) bool { return c.Entries > 0 }).
@@ -256,7 +248,7 @@ var cacheMitigations = []mitigation{{
 	},
 }, {
 	name:     "cache-invalidation",
-	fixes:    causes{rule.StaleReads},
+	relieves: resources{resource.Freshness},
 	when:     "a local cache relies on expiry",
 	change:   "invalidate cached values with CLIENT TRACKING",
 	tradeOff: "the nodes keep a table of the keys that each client has read",
@@ -267,7 +259,7 @@ var cacheMitigations = []mitigation{{
 	},
 }, {
 	name:     "broadcast-invalidation",
-	fixes:    causes{rule.Tracking},
+	relieves: resources{resource.Freshness, resource.NodeCPU},
 	when:     "a local cache uses CLIENT TRACKING",
 	change:   "use the BCAST mode of CLIENT TRACKING",
 	tradeOff: "every client is notified of every write",
@@ -278,17 +270,17 @@ var cacheMitigations = []mitigation{{
 	},
 }, {
 	name:     "primary-reads",
-	fixes:    causes{rule.StaleReads, rule.Loading, rule.NodeDown},
+	relieves: resources{resource.Freshness, resource.RecoveryTime},
 	when:     "clients read from replicas",
 	change:   "read only from primaries",
 	tradeOff: "the primaries serve all reads",
 	apply: func(p *problem) edit {
 		// Reads can avoid a replica that is down, but this would only send more of them to a primary that is.
-		return p.readFromPrimaries().onlyIf(!p.is(rule.NodeDown) || p.isOnReplica())
+		return p.readFromPrimaries().onlyIf(p.strains(resource.Freshness) || p.isOnReplica())
 	},
 }, {
 	name:     "same-zone-reads",
-	fixes:    causes{rule.CrossZone, rule.SlowNetwork},
+	relieves: resources{resource.NetworkLatency},
 	when:     "reads cross availability zones, and there are replicas",
 	change:   "read from a node in the client's own zone",
 	tradeOff: "a read can miss a recent write",
@@ -297,6 +289,23 @@ var cacheMitigations = []mitigation{{
 			onlyIf(isReadHeavy(p.culprit) && p.Proxy.Pods == 0 && p.Cluster.Zones > 1 && p.Cluster.Replicas.Max() > 0)
 	},
 }}
+
+// ownProcesses separates the workload that holds the shared pool, or else the first batch job, from the others.
+func (p *problem) ownProcesses() edit {
+	w := p.culprit
+	if !p.is(rule.SharedPool) {
+		isSharedJob := func(w scenario.Workload) bool { return isJob(&w) && w.Processes == 0 }
+		i := slices.IndexFunc(p.Workloads, isSharedJob)
+		if i < 0 || len(p.Workloads) == 1 {
+			return edit{}
+		}
+		w = &p.Workloads[i]
+	}
+	// It keeps as many pools as it uses now, so that it is no slower.
+	n := min(p.ProcessesOf(w), cmp.Or(w.Workers, math.MaxInt))
+	return set(patch.Workload(w.Name).Join("processes"), n).onlyIf(w.Processes == 0).
+		describe("run %s in %s of its own", w.Name, text.Plural(n, "client process"))
+}
 
 // usesSlotMap reports whether the application's own clients route commands by slot.
 func (p *problem) usesSlotMap() bool { return p.isCluster() && p.Proxy.Pods == 0 }

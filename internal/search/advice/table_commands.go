@@ -11,6 +11,7 @@ import (
 
 	"hotslot/internal/metric"
 	"hotslot/internal/patch"
+	"hotslot/internal/resource"
 	"hotslot/internal/rule"
 	"hotslot/internal/scenario"
 	"hotslot/internal/text"
@@ -24,31 +25,27 @@ import (
 // bigCollection is the number of elements from which a collection counts as a big key.
 const bigCollection = 1000
 
-// bigReads lists the causes that large replies can be behind.
-var bigReads = causes{rule.SlowCommand, rule.BigValues, rule.HotKey, rule.Bandwidth,
-	rule.BandwidthCredits, rule.SlowReader, rule.ClientCPU}
-
 var commandMitigations = []mitigation{{
-	name:   "no-monitor",
-	fixes:  causes{rule.Monitor, rule.Load, rule.SlowReader, rule.OutOfMemory},
-	when:   "a client runs MONITOR",
-	change: "stop running MONITOR",
+	name:     "no-monitor",
+	relieves: resources{resource.NodeCPU, resource.OutputBuffers, resource.Memory},
+	when:     "a client runs MONITOR",
+	change:   "stop running MONITOR",
 	apply: func(p *problem) edit {
 		return p.eachEvent(func(e *fault.Event) edit { return set("at", "never").onlyIf(e.Do == fault.DoMonitor) })
 	},
 }, {
 	name:        "slower-polling",
-	fixes:       causes{rule.Polling, rule.HotKey, rule.SlowCommand},
+	relieves:    resources{resource.NodeCPU},
 	when:        "clients poll a lock, an empty list or a missing key",
 	change:      "pause for longer between polls, with jitter",
 	tradeOff:    "a waiter takes longer to notice a change",
 	asksForLess: true,
 	apply:       eachCulprit((*problem).slowerPolling),
 }, {
-	name:   "scan-instead-of-keys",
-	fixes:  causes{rule.SlowCommand},
-	when:   "a workload sends KEYS",
-	change: "replace each KEYS with a full SCAN iteration",
+	name:     "scan-instead-of-keys",
+	relieves: resources{resource.NodeCPU},
+	when:     "a workload sends KEYS",
+	change:   "replace each KEYS with a full SCAN iteration",
 	tradeOff: "an iteration takes many round trips, and can return a key twice or miss one " +
 		"that is added meanwhile",
 	apply: func(p *problem) edit {
@@ -59,10 +56,10 @@ var commandMitigations = []mitigation{{
 		})
 	},
 }, {
-	name:   "index-instead-of-keys",
-	fixes:  causes{rule.SlowCommand},
-	when:   "a workload sends KEYS, or does nothing but SCAN the keyspace",
-	change: "keep the names of related keys in a set, and read that instead of searching all keys",
+	name:     "index-instead-of-keys",
+	relieves: resources{resource.NodeCPU},
+	when:     "a workload sends KEYS, or does nothing but SCAN the keyspace",
+	change:   "keep the names of related keys in a set, and read that instead of searching all keys",
 	tradeOff: "writers must keep the set up to date, which is not simulated; one short " +
 		"SCAN stands in for the lookup",
 	caveat:      "only if each search matches few keys",
@@ -84,7 +81,7 @@ var commandMitigations = []mitigation{{
 	},
 }, {
 	name:          "shorter-commands",
-	fixes:         causes{rule.Stall, rule.FalseFailover},
+	relieves:      resources{resource.NodeStalls},
 	when:          "an event runs one slow command",
 	change:        "break the slow command into short steps, for example by using SCAN instead of KEYS",
 	tradeOff:      "other commands run between the steps",
@@ -111,7 +108,7 @@ var commandMitigations = []mitigation{{
 	},
 }, {
 	name:          "async-flush",
-	fixes:         causes{rule.Flush, rule.FalseFailover},
+	relieves:      resources{resource.NodeStalls},
 	when:          "an event runs FLUSHALL without ASYNC",
 	change:        "use FLUSHALL ASYNC, which frees the keys in a background thread",
 	tradeOff:      "the memory is released a little later",
@@ -124,17 +121,16 @@ var commandMitigations = []mitigation{{
 	},
 }, {
 	name:     "bounded-scripts",
-	fixes:    causes{rule.SlowCommand},
+	relieves: resources{resource.NodeCPU},
 	when:     "one call of a script takes several milliseconds",
 	change:   "limit the work that each call of the script does, and call it until the work is done",
 	tradeOff: "the job takes longer to finish",
 	caveat:   "the job as a whole is no longer atomic",
 	apply:    eachCulprit((*problem).boundedScripts),
 }, {
-	name:  "lighter-script",
-	fixes: causes{rule.SlowCommand, rule.HotKey},
-	eases: causes{rule.Load},
-	when:  "a script reads or copies hundreds of elements",
+	name:     "lighter-script",
+	relieves: resources{resource.NodeCPU},
+	when:     "a script reads or copies hundreds of elements",
 	change: "count with ZCARD or SCARD and add with ZADD or SADD, instead of reading or " +
 		"copying the whole collection",
 	caveat:     "only if the script needs just a count or a few members",
@@ -142,7 +138,7 @@ var commandMitigations = []mitigation{{
 	apply:      eachCulprit((*problem).lighterScript),
 }, {
 	name:     "lazy-free",
-	fixes:    causes{rule.SlowCommand, rule.Eviction, rule.Expiration},
+	relieves: resources{resource.NodeCPU, resource.Memory},
 	when:     "large collections are deleted, evicted or expire",
 	change:   "free large values in a background thread (UNLINK, or the lazyfree settings)",
 	tradeOff: "the memory is released a little later",
@@ -168,7 +164,7 @@ var commandMitigations = []mitigation{{
 	},
 }, {
 	name:     "paged-reads",
-	fixes:    causes{rule.SlowCommand, rule.BigValues, rule.SlowReader},
+	relieves: resources{resource.NodeCPU, resource.OutputBuffers},
 	when:     "a command such as HGETALL, LRANGE or SCAN reads hundreds of elements or more",
 	change:   "read in small pages, all from the same node",
 	tradeOff: "the whole read takes longer and more CPU time, and is no longer a snapshot",
@@ -179,7 +175,7 @@ var commandMitigations = []mitigation{{
 	}),
 }, {
 	name:     "paged-writes",
-	fixes:    causes{rule.SlowCommand, rule.BigValues},
+	relieves: resources{resource.NodeCPU},
 	when:     "a command such as SADD, HSET or ZREMRANGEBYSCORE adds or removes hundreds of elements or more",
 	change:   "split each large write into several commands",
 	tradeOff: "the whole write takes longer, and readers can see a part of it",
@@ -195,8 +191,7 @@ var commandMitigations = []mitigation{{
 	}),
 }, {
 	name:        "smaller-reads",
-	fixes:       bigReads,
-	eases:       causes{rule.Load},
+	relieves:    resources{resource.NodeCPU, resource.Link, resource.OutputBuffers, resource.ClientCPU},
 	when:        "a command reads hundreds of elements or a whole collection",
 	change:      "read only the elements that you need, with HMGET, SMISMEMBER or a short range",
 	caveat:      "only if callers need just a few elements",
@@ -213,18 +208,16 @@ var commandMitigations = []mitigation{{
 		})).describe("read only the elements that you need")
 	}),
 }, {
-	name: "smaller-collections",
-	fixes: causes{rule.SlowCommand, rule.BigValues, rule.Migration, rule.FalseFailover,
-		rule.Bandwidth, rule.Rehashing},
-	when:   "a collection has at least 1,000 elements, and no script, atomic command or consumer depends on it",
-	change: "split each big collection across at least 16 keys",
+	name:     "smaller-collections",
+	relieves: resources{resource.NodeCPU, resource.Link, resource.NodeStalls, resource.Resharding},
+	when:     "a collection has at least 1,000 elements, and no script, atomic command or consumer depends on it",
+	change:   "split each big collection across at least 16 keys",
 	tradeOff: "reading or deleting a whole collection takes one command per key, " +
 		"and order and atomicity hold only within one key",
 	apply: eachCulprit((*problem).smallerCollections),
 }, {
-	name: "smaller-batches",
-	fixes: causes{rule.LongPipeline, rule.SlowCommand, rule.Burst, rule.BigValues,
-		rule.SlowReader, rule.Load, rule.HotSlot},
+	name:     "smaller-batches",
+	relieves: resources{resource.NodeCPU, resource.OutputBuffers},
 	when:     "a command such as MGET or DEL has more than 100 keys, or a pipeline is long",
 	change:   "send at most 50 keys per command and 100 commands per pipeline, at the same overall rate",
 	tradeOff: "other commands run between the parts of a batch, which takes more round trips",
@@ -240,10 +233,10 @@ var commandMitigations = []mitigation{{
 	},
 }, {
 	name: "spread-burst",
-	fixes: causes{rule.Burst, rule.HotKey, rule.HotSlot, rule.Imbalance, rule.Load,
-		rule.SlowCommand, rule.BigValues, rule.Bandwidth, rule.Expiration,
-		rule.Eviction, rule.PoolExhausted, rule.CPUThrottling, rule.FanOut,
-		rule.SlowSubscriber, rule.SharedPool},
+	relieves: resources{
+		resource.NodeCPU, resource.Cores, resource.Link, resource.Memory,
+		resource.OutputBuffers, resource.Pool, resource.ClientCPU,
+	},
 	when:   "a periodic job sends its operations all at once",
 	change: "spread the job over its interval, or give it a rate limit",
 	apply: func(p *problem) edit {
@@ -254,33 +247,32 @@ var commandMitigations = []mitigation{{
 		}).describe("throttle the job")
 	},
 }, {
-	name:   "higher-rate-limit",
-	fixes:  causes{rule.SlowJob},
-	when:   "a job is paced so slowly that it cannot finish in time",
-	change: "let the job run faster",
+	name:     "higher-rate-limit",
+	relieves: resources{resource.JobTime},
+	when:     "a job is paced so slowly that it cannot finish in time",
+	change:   "let the job run faster",
 	apply: func(p *problem) edit {
 		over := p.timeForBurst(p.culprit)
 		return p.onCulprit(p.pace(p.culprit, over)).onlyIf(over < p.culprit.Pace().Mean())
 	},
 }, {
-	name: "fewer-workers",
-	fixes: causes{rule.Burst, rule.HotSlot, rule.Load, rule.SlowCommand, rule.BigValues,
-		rule.Bandwidth, rule.PoolExhausted, rule.SharedPool, rule.CPUThrottling},
-	when:   "a batch job has several workers",
-	change: "run the job with a quarter of the workers",
-	apply:  func(p *problem) edit { return p.scaleWorkers(p.scaled(0.25, 0.25)) },
+	name:     "fewer-workers",
+	relieves: resources{resource.NodeCPU, resource.Cores, resource.Link, resource.Pool, resource.ClientCPU},
+	when:     "a batch job has several workers",
+	change:   "run the job with a quarter of the workers",
+	apply:    func(p *problem) edit { return p.scaleWorkers(p.scaled(0.25, 0.25)) },
 }, {
-	name:   "more-workers",
-	fixes:  causes{rule.SlowJob},
-	when:   "a batch job has workers",
-	change: "run the job with four times the workers",
-	apply:  func(p *problem) edit { return p.scaleWorkers(p.scaled(4, 2)) },
+	name:     "more-workers",
+	relieves: resources{resource.JobTime},
+	when:     "a batch job has workers",
+	change:   "run the job with four times the workers",
+	apply:    func(p *problem) edit { return p.scaleWorkers(p.scaled(4, 2)) },
 }, {
 	name: "compress-values",
-	fixes: causes{rule.BigValues, rule.Bandwidth, rule.BandwidthCredits, rule.ClientCPU,
-		rule.Eviction},
-	eases: causes{rule.OutOfMemory, rule.EvictedData, rule.SlowReader,
-		rule.SlowSubscriber, rule.ResyncLoop, rule.Replication},
+	relieves: resources{
+		resource.NodeCPU, resource.Link, resource.ClientCPU, resource.Memory,
+		resource.OutputBuffers, resource.Replication,
+	},
 	when:     "values have at least 1 KB, or clients spend CPU time on decoding them",
 	change:   "shrink the values to a half or a quarter of their size, with compression or a more compact encoding",
 	tradeOff: "compression costs client CPU, which is not simulated",
@@ -289,15 +281,17 @@ var commandMitigations = []mitigation{{
 		return p.onCulpritKeys(func(w *scenario.Workload) edit { return shrinkValues(w, factor) }).
 			andIf(decoding > 0, "client.cpu_per_value", decoding/time.Duration(factor)).
 			tradeOffIf(decoding > 0, "decoding is assumed to get faster in proportion").
-			assumingIf(p.is(rule.ClientCPU), "there is a more compact encoding that is also faster to decode").
-			onlyIf(meanValueSize(p.culprit) >= 1000 || decoding > 0 && p.is(rule.ClientCPU)).
+			assumingIf(p.strains(resource.ClientCPU), "there is a more compact encoding that is also faster to decode").
+			onlyIf(meanValueSize(p.culprit) >= largeValue || decoding > 0 && p.strains(resource.ClientCPU)).
 			provided("the values compress that well"). // A strategy in the file, with its own size, can inherit this.
 			describe("compress the values of %s to 1/%d of their size", p.culprit.Name, factor)
 	}),
 }, {
 	name: "pipeline-per-node",
-	fixes: causes{rule.RoundTrips, rule.SplitBatches, rule.Load, rule.Imbalance,
-		rule.ClientCPU, rule.PoolExhausted, rule.ShortTimeout},
+	relieves: resources{
+		resource.SlotFanOut, resource.NodeCPU, resource.ClientCPU, resource.Pool,
+		resource.NetworkLatency,
+	},
 	when:   "a multi-key operation is sent as one request per slot",
 	change: "group the keys of a batch by node, and send one pipeline to each",
 	apply: func(p *problem) edit {
@@ -312,7 +306,7 @@ var commandMitigations = []mitigation{{
 	},
 }, {
 	name:     "deeper-pipelines",
-	fixes:    causes{rule.Load, rule.Imbalance, rule.SlowJob},
+	relieves: resources{resource.NodeCPU, resource.JobTime},
 	when:     "closed-loop workers send fewer than 16 commands at a time",
 	change:   "pipeline 16 commands at a time",
 	tradeOff: "each command waits for the rest of its pipeline, and cannot depend on a reply from the same pipeline",
@@ -324,7 +318,7 @@ var commandMitigations = []mitigation{{
 	},
 }, {
 	name:     "set-with-ttl",
-	fixes:    causes{rule.MissingTTL, rule.RoundTrips, rule.SplitBatches, rule.Load},
+	relieves: resources{resource.SlotFanOut, resource.NodeCPU, resource.Memory},
 	when:     "MSET is followed by an EXPIRE for each key",
 	change:   "write each key and its TTL with one SET EX",
 	tradeOff: "a reader can see some keys of a batch before the others are written",
@@ -335,7 +329,7 @@ var commandMitigations = []mitigation{{
 	},
 }, {
 	name:     "split-by-slot",
-	fixes:    causes{rule.CrossSlot},
+	relieves: resources{resource.SlotFanOut},
 	when:     "a command such as MGET or DEL, but not a script, fails with CROSSSLOT",
 	change:   "send one command for each slot",
 	tradeOff: "the operation is no longer atomic",
@@ -346,7 +340,7 @@ var commandMitigations = []mitigation{{
 	}),
 }, {
 	name:     "common-hash-tag",
-	fixes:    causes{rule.CrossSlot, rule.RoundTrips, rule.SplitBatches},
+	relieves: resources{resource.SlotFanOut},
 	when:     "an operation uses a fixed set of keys, or the keys of one entity, in different slots",
 	change:   "give the keys that are used together the same hash tag",
 	tradeOff: "the keys have to be renamed, and those with the same tag are served by one node",
@@ -361,9 +355,9 @@ var commandMitigations = []mitigation{{
 			onlyIf(batch.BatchSize() > 1 && (groupsByNumber(batch) || numKeys(batch) <= batch.Size))
 	}),
 }, {
-	name:  "grouped-hash-tags",
-	fixes: causes{rule.RoundTrips, rule.SplitBatches, rule.CrossSlot},
-	when:  "a batch reads or writes keys in many slots",
+	name:     "grouped-hash-tags",
+	relieves: resources{resource.SlotFanOut},
+	when:     "a batch reads or writes keys in many slots",
 	change: "give each group of keys that are used together a hash tag, so that a batch needs only one " +
 		"command",
 	tradeOff:   "the keys have to be renamed",
@@ -383,9 +377,8 @@ var commandMitigations = []mitigation{{
 				!groupsByNumber(batch) && numKeys(batch) >= 4*perPrimary*p.Cluster.Primaries*batch.Size)
 	},
 }, {
-	name: "sharded-pubsub",
-	fixes: causes{rule.FanOut, rule.ClusterBus, rule.Bandwidth, rule.Load, rule.Imbalance,
-		rule.FalseFailover},
+	name:     "sharded-pubsub",
+	relieves: resources{resource.NodeCPU, resource.ClusterBus, resource.Link, resource.NodeStalls},
 	when:     "a cluster's clients send PUBLISH, which is forwarded to every node",
 	change:   "use SPUBLISH and SSUBSCRIBE, which keep a message within one shard",
 	tradeOff: "it needs Redis 7.0 or later, and does not support pattern subscriptions",
@@ -401,9 +394,9 @@ var commandMitigations = []mitigation{{
 		return e.onlyIf(p.isCluster())
 	},
 }, {
-	name:  "split-channel",
-	fixes: causes{rule.FanOut},
-	when:  "one sharded channel gets most of a node's messages",
+	name:     "split-channel",
+	relieves: resources{resource.NodeCPU},
+	when:     "one sharded channel gets most of a node's messages",
 	change: "split the hot channel into several on different primaries, " +
 		"publish each message to one of them, and subscribe to all",
 	tradeOff: "messages on different channels can arrive out of order",
@@ -414,7 +407,7 @@ var commandMitigations = []mitigation{{
 	},
 }, {
 	name:       "no-pattern-subscriptions",
-	fixes:      causes{rule.FanOut, rule.SlowCommand, rule.Load, rule.Imbalance, rule.HotKey},
+	relieves:   resources{resource.NodeCPU},
 	when:       "every published message is tested against PSUBSCRIBE patterns",
 	caveat:     "only if " + knownChannels,
 	isQuestion: true,
@@ -425,9 +418,8 @@ var commandMitigations = []mitigation{{
 		})
 	},
 }, {
-	name: "more-consumers",
-	fixes: causes{rule.QueueBacklog, rule.DroppedJobs, rule.OutOfMemory, rule.Eviction,
-		rule.EvictedData},
+	name:     "more-consumers",
+	relieves: resources{resource.Consumers, resource.Memory},
 	when:     "the consumers of a queue are busy more than half of the time",
 	change:   "run enough consumers to keep up with the jobs",
 	tradeOff: "more jobs run at once, so they finish out of order and put more load on the services that they call",

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"hotslot/internal/patch"
+	"hotslot/internal/resource"
 	"hotslot/internal/rule"
 	"hotslot/internal/run/diagnosis"
 	"hotslot/internal/scenario"
@@ -21,11 +22,10 @@ import (
 )
 
 var failoverMitigations = []mitigation{{
-	name: "rolling-handover",
-	fixes: causes{rule.NodeDown, rule.EmptyRestart, rule.ReplicationLag, rule.Loading,
-		rule.StaleSlotMap},
-	when:   "a rolling restart stops primaries while they serve traffic",
-	change: "fail over each primary to its replica before restarting it",
+	name:     "rolling-handover",
+	relieves: resources{resource.RecoveryTime, resource.Durability},
+	when:     "a rolling restart stops primaries while they serve traffic",
+	change:   "fail over each primary to its replica before restarting it",
 	apply: func(p *problem) edit {
 		e := p.eachEvent(func(e *fault.Event) edit {
 			return set("handover", true).onlyIf(e.Do == fault.DoRollingRestart && !e.Handover)
@@ -34,21 +34,21 @@ var failoverMitigations = []mitigation{{
 	},
 }, {
 	name:     "handover",
-	fixes:    causes{rule.NodeDown, rule.EmptyRestart, rule.ReplicationLag, rule.Loading},
+	relieves: resources{resource.RecoveryTime, resource.Durability},
 	when:     "a primary with a replica is restarted at a fixed time, or stopped by an event that is planned",
 	change:   "before stopping the primary, fail over to a replica that stays up, and wait for that to finish",
 	tradeOff: "it does not help when a node crashes",
 	apply:    (*problem).handOver,
 }, {
 	name:     "fail-back",
-	fixes:    causes{rule.NoQuorum},
+	relieves: resources{resource.Redundancy},
 	when:     "earlier failovers have put half of the primaries in the zone or on the machine that fails",
 	change:   "once a failed primary is back and in sync, restore its role with CLUSTER FAILOVER",
 	tradeOff: "it has to be done after every failover, and pauses writes briefly",
 	apply:    (*problem).failBack,
 }, {
 	name:     "stable-addresses",
-	fixes:    causes{rule.OldAddress, rule.LostPeers},
+	relieves: resources{resource.Routing, resource.Redundancy},
 	when:     "nodes return from a restart with new addresses",
 	change:   "give each node an address that survives a restart, and announce it with cluster-announce-ip",
 	tradeOff: "it does not help if a node stays away",
@@ -58,20 +58,20 @@ var failoverMitigations = []mitigation{{
 	},
 }, {
 	name:     "cluster-meet",
-	fixes:    causes{rule.LostPeers},
+	relieves: resources{resource.Redundancy},
 	when:     "all nodes have restarted with new addresses",
 	change:   "once the nodes are back, send one of them CLUSTER MEET for each of the others",
 	tradeOff: "it has to be done after every such restart, and clients still have to find the new addresses",
 	apply:    (*problem).meetAgain,
 }, {
-	name:   "spread-placement",
-	fixes:  causes{rule.NoQuorum, rule.NoReplica},
-	when:   "a zone or machine fails that holds half of the primaries, or a primary and all its replicas",
-	change: "spread the primaries evenly over at least three zones or machines, each replica apart from its primary",
-	apply:  (*problem).spreadPlacement,
+	name:     "spread-placement",
+	relieves: resources{resource.Redundancy},
+	when:     "a zone or machine fails that holds half of the primaries, or a primary and all its replicas",
+	change:   "spread the primaries evenly over at least three zones or machines, each replica apart from its primary",
+	apply:    (*problem).spreadPlacement,
 }, {
 	name:         "three-primaries",
-	fixes:        causes{rule.NoQuorum},
+	relieves:     resources{resource.Redundancy},
 	when:         "a cluster has fewer than three primaries, so one failure leaves no majority",
 	change:       "run three primaries, each with a replica",
 	addsCapacity: true,
@@ -80,10 +80,10 @@ var failoverMitigations = []mitigation{{
 			onlyIf(p.isCluster() && p.Cluster.Primaries < 3)
 	},
 }, {
-	name:   "sentinel-majority",
-	fixes:  causes{rule.NoQuorum},
-	when:   "there are fewer than three Sentinels, or the quorum is more than a majority",
-	change: "run at least three Sentinels, with a majority as the quorum",
+	name:     "sentinel-majority",
+	relieves: resources{resource.Redundancy},
+	when:     "there are fewer than three Sentinels, or the quorum is more than a majority",
+	change:   "run at least three Sentinels, with a majority as the quorum",
 	apply: func(p *problem) edit {
 		n := p.Cluster.NumSentinels()
 		return set("cluster.sentinels", 3).onlyIf(n < 3).andIf(p.Cluster.Quorum > max(3, n)/2+1, "cluster.quorum", 0).
@@ -91,7 +91,7 @@ var failoverMitigations = []mitigation{{
 	},
 }, {
 	name:         "more-replicas",
-	fixes:        causes{rule.NoReplica, rule.TooFewReplicas, rule.FailoverBlocked},
+	relieves:     resources{resource.Redundancy},
 	when:         "a shard runs out of replicas, and the fault would not hit a new one as well",
 	change:       "add a replica to each primary",
 	addsCapacity: true,
@@ -103,8 +103,7 @@ var failoverMitigations = []mitigation{{
 		}
 		// A new replica could survive merely because the event does not name it.
 		escapes := p.anyEvent(func(e *fault.Event) bool { return e.Do == fault.DoPartition || targetsWholeShard(e) })
-		e := set("cluster.replicas", n).describe("give each primary %s", text.Plural(float64(n), "replica")).
-			tradeOffIf(c.Machines > 0, "the existing machines need memory and CPU for the new nodes")
+		e := set("cluster.replicas", n).describe("give each primary %s", text.Plural(float64(n), "replica"))
 		if c.Kind == scenario.KindStandalone {
 			e = e.and("cluster.kind", "sentinel").describe("add a replica, and Sentinels to promote it")
 			if p.Provider() != "" {
@@ -116,7 +115,7 @@ var failoverMitigations = []mitigation{{
 	},
 }, {
 	name:     "persistence",
-	fixes:    causes{rule.EmptyRestart, rule.NotPersisted},
+	relieves: resources{resource.Durability},
 	when:     "a primary restarts without its data, or without its latest writes",
 	change:   "keep an append-only file on a persistent disk",
 	tradeOff: "the node has to load the file before it serves commands again",
@@ -129,7 +128,7 @@ var failoverMitigations = []mitigation{{
 	},
 }, {
 	name:     "delayed-restart",
-	fixes:    causes{rule.EmptyRestart},
+	relieves: resources{resource.Durability},
 	when:     "a primary restarts empty before its replica has been promoted",
 	change:   "restart a primary only after its replica has been promoted",
 	tradeOff: "its keys are unavailable until the failover",
@@ -145,11 +144,11 @@ var failoverMitigations = []mitigation{{
 		}).onlyIf(timeout > 0 && p.Cluster.Replicas.Max() > 0)
 	},
 }, {
-	name:   "min-replicas",
-	fixes:  causes{rule.SplitBrain, rule.ReplicationLag},
-	when:   "acknowledged writes are lost, and primaries accept writes without a replica",
-	change: "reject writes unless a replica is in sync (min-replicas-to-write 1, min-replicas-max-lag 1)",
-	caveat: "writes fail while no replica is in sync",
+	name:     "min-replicas",
+	relieves: resources{resource.Durability},
+	when:     "acknowledged writes are lost, and primaries accept writes without a replica",
+	change:   "reject writes unless a replica is in sync (min-replicas-to-write 1, min-replicas-max-lag 1)",
+	caveat:   "writes fail while no replica is in sync",
 	apply: func(p *problem) edit {
 		return set("node.min_replicas_to_write", 1).and("node.min_replicas_max_lag", "1s").
 			alsoIf(p.strength > 0 && p.Cluster.Replicas.Max() == 1, "cluster.replicas", 2,
@@ -158,7 +157,7 @@ var failoverMitigations = []mitigation{{
 	},
 }, {
 	name:     "wait-for-replica",
-	fixes:    causes{rule.SplitBrain, rule.ReplicationLag, rule.NotPersisted},
+	relieves: resources{resource.Durability},
 	when:     "acknowledged writes are lost, and clients do not wait for replicas",
 	change:   "follow each write with WAIT 1",
 	tradeOff: "every write takes one more round trip",
@@ -173,7 +172,7 @@ var failoverMitigations = []mitigation{{
 	},
 }, {
 	name:      "takeover",
-	fixes:     causes{rule.NoQuorum, rule.FailoverBlocked},
+	relieves:  resources{resource.Redundancy},
 	when:      "dead primaries have running replicas that cannot win an election",
 	change:    "promote the replicas by hand with CLUSTER FAILOVER TAKEOVER",
 	caveat:    "loses writes if the primary is only cut off",
@@ -185,15 +184,13 @@ var failoverMitigations = []mitigation{{
 			onlyIf(p.isCluster() && replicas != nil && at < p.Warmup+p.Duration)
 	},
 }, {
-	name:  "retries",
-	fixes: causes{rule.InstantRetries, rule.NodeDown, rule.FailedFlush},
-	eases: causes{rule.Partition, rule.NoQuorum, rule.FalseFailover, rule.Migration,
-		rule.Loading, rule.StaleSlotMap, rule.WritePause, rule.Stall, rule.TooFewReplicas,
-		rule.SlotUnassigned},
-	when:     "operations fail with errors that can be retried, and clients give up before a failover ends",
-	change:   "retry failed commands with backoff for about 40 s",
-	tradeOff: "the outage is no shorter",
-	caveat:   "requests wait out the outage",
+	name:      "retries",
+	relieves:  resources{resource.RecoveryTime, resource.NodeStalls, resource.Resharding},
+	isGeneric: true,
+	when:      "operations fail with errors that can be retried, and clients give up before a failover ends",
+	change:    "retry failed commands with backoff for about 40 s",
+	tradeOff:  "the outage is no shorter",
+	caveat:    "requests wait out the outage",
 	apply: func(p *problem) edit {
 		if p.has(rule.FailedFlush) { // The application sees none of these errors.
 			return p.retryThroughOutage(client.RetryableErrorNames()...)
@@ -336,7 +333,7 @@ func (p *problem) meetAgain() edit {
 	return set("do", "meet").and("at", at).and("node", "primary 0").under(patch.Event("cluster-meet")).
 		alsoIf(p.Client.SeedNodes != client.SeedsByName && p.Proxy.Pods == 0, "client.seed_nodes", "name",
 			"connect to the cluster by a DNS name that lists the running nodes").
-		onlyIf(back > 0 && !hasMeet)
+		onlyIf(back > 0 && !hasMeet && p.Cluster.RenewsAddresses())
 }
 
 // followsPrimary reports whether s selects whichever node is the primary at the time, so

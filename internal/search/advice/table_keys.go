@@ -7,6 +7,8 @@ import (
 	"strings"
 	"time"
 
+	"hotslot/internal/patch"
+	"hotslot/internal/resource"
 	"hotslot/internal/rule"
 	"hotslot/internal/scenario"
 	"hotslot/internal/text"
@@ -17,21 +19,9 @@ import (
 	"hotslot/workloads"
 )
 
-// unevenUse lists the causes that a wide hash tag can be behind.
-var unevenUse = causes{rule.HotSlot, rule.HotKey, rule.Imbalance, rule.SlowCommand, rule.Burst,
-	rule.BigValues, rule.Bandwidth,
-	rule.BandwidthCredits, rule.OutOfMemory, rule.Eviction}
-
-// The causes that reading from replicas fixes, and those that it eases.
-var (
-	readLoad    = causes{rule.HotKey, rule.Load, rule.Imbalance, rule.Replication}
-	costlyReads = causes{rule.HotSlot, rule.Burst, rule.SlowCommand, rule.BigValues,
-		rule.Bandwidth, rule.BandwidthCredits}
-)
-
 var keyMitigations = []mitigation{{
 	name:     "remove-hash-tag",
-	fixes:    unevenUse,
+	relieves: resources{resource.NodeCPU, resource.Link, resource.Memory},
 	when:     "many keys share a hash tag, and no script, transaction or atomic command depends on it",
 	change:   "remove the hash tag",
 	tradeOff: "the keys have to be renamed, and can no longer be used together in a script or transaction",
@@ -47,7 +37,7 @@ var keyMitigations = []mitigation{{
 	}),
 }, {
 	name:     "narrow-hash-tag",
-	fixes:    unevenUse,
+	relieves: resources{resource.NodeCPU, resource.Link, resource.Memory},
 	when:     "many keys share a hash tag, but each operation uses only the keys of one entity",
 	change:   "give each entity its own hash tag",
 	tradeOff: "the keys have to be renamed, and a script or transaction can then use the keys of only one entity",
@@ -64,10 +54,10 @@ var keyMitigations = []mitigation{{
 		}).describe("replace the {%s} hash tag with one tag per entity, {%[1]s:ID}", tag)
 	}),
 }, {
-	name:   "split-hash-tag",
-	fixes:  unevenUse,
-	when:   "many keys share a hash tag, and operations use several of them together",
-	change: "divide the keys among three hash tags per primary, and keep each operation within one tag",
+	name:     "split-hash-tag",
+	relieves: resources{resource.NodeCPU, resource.Link, resource.Memory},
+	when:     "many keys share a hash tag, and operations use several of them together",
+	change:   "divide the keys among three hash tags per primary, and keep each operation within one tag",
 	tradeOff: "a script or transaction can use the keys of only one tag, and a queue becomes several with " +
 		"no order between them",
 	apply: eachCulprit(func(p *problem) edit {
@@ -89,9 +79,23 @@ var keyMitigations = []mitigation{{
 			describe("split the {%s} hash tag into %d tags, and keep each operation within one of them", tag, tags)
 	}),
 }, {
-	name: "even-slots",
-	fixes: causes{rule.UnevenSlots, rule.Imbalance, rule.OutOfMemory, rule.Eviction,
-		rule.Bandwidth},
+	name:     "spread-tags",
+	relieves: resources{resource.NodeCPU, resource.Link, resource.Memory},
+	when:     "a workload has a few numbered hash tags for each primary, which land on the primaries by chance",
+	change:   "choose the hash tags so that every primary gets the same number of them",
+	tradeOff: "the keys have to be renamed; simulate slot --tags finds such tags",
+	apply: func(p *problem) edit {
+		const manyPerPrimary = 100 // Chance spreads that many evenly enough.
+		tags, primaries := p.culprit.Tags.Count, p.Cluster.Primaries
+		perPrimary := ceilDiv(tags, primaries)
+		return p.onCulpritKeys(func(*scenario.Workload) edit {
+			return set("tags", patch.Set("template", "%d").Set("per_primary", perPrimary))
+		}).onlyIf(p.canSpread() && primaries > 1 && tags >= primaries && perPrimary < manyPerPrimary).
+			describe("choose %d hash tags so that every primary gets %d", perPrimary*primaries, perPrimary)
+	},
+}, {
+	name:     "even-slots",
+	relieves: resources{resource.NodeCPU, resource.Link, resource.Memory},
 	when:     "the primaries own different numbers of slots",
 	change:   "give every primary the same number of slots",
 	tradeOff: notMoved,
@@ -104,35 +108,35 @@ var keyMitigations = []mitigation{{
 			}))
 	},
 }, {
-	name:  "balance-slots",
-	fixes: causes{rule.Imbalance, rule.HotKey, rule.HotSlot},
-	eases: causes{rule.SlowCommand, rule.BigValues, rule.FanOut},
+	name:     "balance-slots",
+	relieves: resources{resource.NodeCPU},
 	when: "another placement of the slots would relieve the busiest primary, " +
 		"and no slot alone takes more than 70% of one",
 	change:   "move slots between primaries to even out their load",
 	tradeOff: "the placement has to be revisited when other keys become busy; " + notMoved,
 	apply: func(p *problem) edit {
-		return p.balanceSlots().providedIf(p.cause.CausedBy == rule.Burst, "every burst goes to the same slots")
+		return p.balanceSlots().providedIf(p.isBurst(), "every burst goes to the same slots")
 	},
 }, {
 	name:         "own-shard",
-	eases:        causes{rule.HotKey, rule.HotSlot},
+	relieves:     resources{resource.NodeCPU},
+	isGeneric:    true,
 	when:         "one primary can serve the hottest slot, and at least 10% of its primary's load is from other slots",
 	change:       "add a shard, so that the hot key or hash tag has one to itself",
 	tradeOff:     "the slot still cannot outgrow one primary; " + notMoved,
 	addsCapacity: true,
 	apply:        (*problem).isolateSlot,
 }, {
-	name:   "sharded-counter",
-	fixes:  causes{rule.HotKey, rule.HotSlot},
-	when:   "the hot key is a counter that is mostly written",
-	change: "split the counter across as few keys as will do, on different primaries",
+	name:     "sharded-counter",
+	relieves: resources{resource.NodeCPU},
+	when:     "the hot key is a counter that is mostly written",
+	change:   "split the counter across as few keys as will do, on different primaries",
 	tradeOff: "a read has to sum all the keys, and INCR no longer returns the total, " +
 		"so it cannot assign IDs or enforce an exact limit",
 	apply: eachCulprit((*problem).splitCounter),
 }, {
 	name:     "more-queues",
-	fixes:    causes{rule.HotKey, rule.HotSlot, rule.SlowCommand, rule.Imbalance},
+	relieves: resources{resource.NodeCPU},
 	when:     "the busy keys are job queues, and there are fewer than four per primary",
 	change:   "split each queue into several, each with its own hash tag",
 	tradeOff: "jobs are no longer taken in one order",
@@ -155,8 +159,7 @@ var keyMitigations = []mitigation{{
 	},
 }, {
 	name:     "replica-reads",
-	fixes:    readLoad,
-	eases:    costlyReads,
+	relieves: resources{resource.NodeCPU, resource.Link},
 	when:     "the busy workload is read-heavy, and some nodes of its shards serve no reads",
 	change:   "spread reads over the primary and the replicas of each shard",
 	tradeOff: "a read can miss a recent write, and the problem returns while a node of the shard is down",
@@ -165,8 +168,7 @@ var keyMitigations = []mitigation{{
 	},
 }, {
 	name:     "replica-only-reads",
-	fixes:    readLoad,
-	eases:    costlyReads,
+	relieves: resources{resource.NodeCPU, resource.Link},
 	when:     "the busy workload is read-heavy, and the primaries have other work as well",
 	change:   "read only from replicas",
 	tradeOff: "a read can miss a recent write, and the problem returns while a replica is down",
@@ -177,19 +179,14 @@ var keyMitigations = []mitigation{{
 			onlyIf(isReadHeavy(p.culprit) && hasOtherWork && p.Cluster.Replicas.Max() > 0 && p.Proxy.Pods == 0)
 	},
 }, {
-	name: "local-cache",
-	fixes: causes{rule.HotKey, rule.BigValues, rule.SlowCommand, rule.Bandwidth,
-		rule.BandwidthCredits},
-	eases: causes{rule.HotSlot, rule.Load, rule.Imbalance, rule.Burst},
+	name:     "local-cache",
+	relieves: resources{resource.NodeCPU, resource.Link, resource.ClientCPU},
 	when: "the busy workload reads whole values or ranges, some of its keys stand out, " +
 		"and it has no local cache",
 	change:   "cache values in each client process",
 	tradeOff: "a read can return a value that is as old as the TTL plus its jitter",
 	apply: func(p *problem) edit {
 		ttl := p.cacheTTL()
-		// With an even load, a cache would work only because scenarios have fewer keys than production.
-		isEven := p.is(rule.Load, rule.Imbalance, rule.Burst) && !isSkewed(p.culprit) &&
-			numKeys(p.culprit) > hottestKeys
 		const entries = 10_000
 		settings := set("cache.entries", entries).and("cache.ttl", ttl).
 			alsoIf(ttl >= time.Second, "cache.jitter", 0.5, "vary that time at random") // or all refill at once
@@ -202,13 +199,12 @@ var keyMitigations = []mitigation{{
 		if numKeys(p.culprit) > entries {
 			values = "up to " + text.Plural(entries, "value")
 		}
-		return e.onlyIf(!isEven).describe("cache %s in each client process for %s", values, inWords(ttl))
+		return e.onlyIf(p.hasKeysToCache()).describe("cache %s in each client process for %s", values, inWords(ttl))
 	},
 	perProcess: true,
 }, {
 	name:     "key-copies",
-	fixes:    causes{rule.HotKey},
-	eases:    causes{rule.BigValues, rule.Bandwidth},
+	relieves: resources{resource.NodeCPU, resource.Link},
 	when:     "a few keys are read-heavy, and every write replaces the whole value",
 	change:   "keep several copies of the hottest keys in different slots",
 	tradeOff: "a write has to update every copy, and the copies can briefly differ",
@@ -228,17 +224,16 @@ var keyMitigations = []mitigation{{
 			describe("keep %d copies of %s, and read from a random one", copies, p.hottestKeysName())
 	}),
 }, {
-	name: "split-key",
-	fixes: causes{rule.HotKey, rule.HotSlot, rule.Imbalance, rule.OutOfMemory,
-		rule.Eviction},
-	when:   "a few keys are written often or hold collections, and no command such as SETNX needs the whole key",
-	change: "split the hottest keys into as few keys as will do, on different primaries",
+	name:     "split-key",
+	relieves: resources{resource.NodeCPU, resource.Memory},
+	when:     "a few keys are written often or hold collections, and no command such as SETNX needs the whole key",
+	change:   "split the hottest keys into as few keys as will do, on different primaries",
 	tradeOff: "order, atomicity and any limit hold only within one key, " +
 		"and a read of the whole value has to visit all of them",
 	apply: eachCulprit((*problem).splitKey),
 }, {
 	name:     "reject-locally",
-	fixes:    causes{rule.HotKey, rule.HotSlot, rule.SlowCommand},
+	relieves: resources{resource.NodeCPU},
 	when:     "the workload of the hot key declares a `limit`",
 	change:   "once a caller is over its limit, refuse its requests in the client until the window ends",
 	tradeOff: "refused requests are no longer counted in Redis",
@@ -249,7 +244,7 @@ var keyMitigations = []mitigation{{
 	perProcess: true,
 }, {
 	name:     "split-quota",
-	fixes:    causes{rule.HotKey, rule.HotSlot},
+	relieves: resources{resource.NodeCPU},
 	when:     "the hot key is a rate limiter",
 	change:   "split the key, and give each part an equal share of the limit",
 	tradeOff: "the limit becomes approximate: some requests are rejected slightly before the limit is reached",
@@ -264,7 +259,7 @@ var keyMitigations = []mitigation{{
 	}),
 }, {
 	name:     "buffered-counter",
-	fixes:    causes{rule.HotKey, rule.HotSlot},
+	relieves: resources{resource.NodeCPU},
 	when:     "the hot key often gets INCR, INCRBY, HINCRBY, ZINCRBY or PFADD",
 	change:   "add up increments in each client process, and send the total every 10 ms",
 	tradeOff: "an increment no longer returns the total, and a client that crashes loses its buffer",
@@ -284,6 +279,7 @@ var keyMitigations = []mitigation{{
 const (
 	hottestKeys    = 10               // number of keys that are copied or split if a workload has many
 	maxCopiedBytes = 1e6              // size of the largest value that is worth copying
+	largeValue     = 1000             // size from which a value is worth compressing or caching
 	maxShards      = 4096             // most shards of a key, and most keys in a batch
 	maxCacheTTL    = 10 * time.Second // longest time for which a local cache is assumed to be acceptable
 )
@@ -301,8 +297,11 @@ func (p *problem) splitCounter() edit {
 func (p *problem) splitKey() edit {
 	w := p.culprit
 	all := w.Count <= hottestKeys
-	if p.is(rule.OutOfMemory, rule.Eviction) && (!all || w.Elements < bigCollection) {
+	if p.strains(resource.Memory) && (!all || w.Elements < bigCollection) {
 		return edit{} // Only a few big collections can fill one node and not the others.
+	}
+	if p.is(rule.SlowCommand) {
+		return edit{} // It is the size of the parts that matters then, which smaller-collections chooses.
 	}
 	parts := p.parts()
 	fixed := p.anyOnCulpritKeys(func(w *scenario.Workload) bool {
@@ -426,6 +425,15 @@ func (p *problem) hottestKeysName() string {
 		return "the hot key of " + w.Name
 	}
 	return "each of the ten hottest keys of " + p.culprit.Name
+}
+
+// hasKeysToCache reports whether some keys of the culprit stand out by their popularity or their size. Otherwise a
+// cache would work only because scenarios have fewer keys than production.
+func (p *problem) hasKeysToCache() bool {
+	w := p.culprit
+	isNamed := p.cause.Name(result.KeyRef) != "" || p.cause.Name(result.SlotRef) != ""
+	return isNamed || isSkewed(w) || numKeys(w) <= hottestKeys ||
+		meanValueSize(w)*int64(max(1, w.Elements)) >= largeValue
 }
 
 // isSkewed reports whether the first keys of w are much more popular than the rest.

@@ -10,6 +10,7 @@ import (
 
 	"hotslot/internal/metric"
 	"hotslot/internal/patch"
+	"hotslot/internal/resource"
 	"hotslot/internal/rule"
 	"hotslot/internal/run/ranking"
 	"hotslot/internal/scenario"
@@ -24,7 +25,7 @@ import (
 
 var memoryMitigations = []mitigation{{
 	name:     "trim-streams",
-	fixes:    causes{rule.GrowingCollection, rule.OutOfMemory, rule.Eviction},
+	relieves: resources{resource.Memory},
 	when:     "a stream has no maximum length, and its consumers keep up",
 	change:   "trim streams with XADD MAXLEN",
 	tradeOff: "this length is only for the short run; in production, use the longest that fits in memory",
@@ -42,10 +43,10 @@ var memoryMitigations = []mitigation{{
 		})
 	},
 }, {
-	name:   "trim-collections",
-	fixes:  causes{rule.GrowingCollection, rule.OutOfMemory, rule.Eviction},
-	when:   "a list or sorted set is added to, but nothing is ever removed",
-	change: "cap the collection with LTRIM or ZREMRANGEBYRANK",
+	name:     "trim-collections",
+	relieves: resources{resource.Memory},
+	when:     "a list or sorted set is added to, but nothing is ever removed",
+	change:   "cap the collection with LTRIM or ZREMRANGEBYRANK",
 	tradeOff: "the oldest elements are deleted; choose a length that fits in production, because a sorted " +
 		"set is simulated as nearly empty",
 	caveat:     "only if just the newest elements are needed",
@@ -68,11 +69,11 @@ var memoryMitigations = []mitigation{{
 			onlyIf(w.Kind.Accepts("mix") && sends(w, named("lpush rpush zadd")) && w.Resizes() && !shrinks)
 	},
 }, {
-	name:   "limit-output-buffers",
-	fixes:  causes{rule.SlowReader, rule.SlowSubscriber, rule.OutOfMemory, rule.Eviction},
-	when:   "replies or messages for a slow client can fill the node's memory",
-	change: "disconnect clients whose output buffer grows large (client-output-buffer-limit)",
-	caveat: "disconnected clients lose unread replies",
+	name:     "limit-output-buffers",
+	relieves: resources{resource.OutputBuffers, resource.Memory},
+	when:     "replies or messages for a slow client can fill the node's memory",
+	change:   "disconnect clients whose output buffer grows large (client-output-buffer-limit)",
+	caveat:   "disconnected clients lose unread replies",
 	apply: func(p *problem) edit {
 		n := &p.Node
 		subscribers := int64(0)
@@ -87,11 +88,11 @@ var memoryMitigations = []mitigation{{
 			andIf(readers && n.Hard == 0, "node.client_output_buffer_limit_normal", patch.Bytes(limit))
 	},
 }, {
-	name:   "larger-output-buffers",
-	fixes:  causes{rule.SlowReader, rule.SlowSubscriber},
-	when:   "clients are disconnected for exceeding their output buffer limit, and a larger buffer fits in maxmemory",
-	change: "raise client-output-buffer-limit to at least eight times its value",
-	caveat: "a stuck client holds that much memory",
+	name:     "larger-output-buffers",
+	relieves: resources{resource.OutputBuffers},
+	when:     "clients are disconnected for exceeding their output buffer limit, and a larger buffer fits in maxmemory",
+	change:   "raise client-output-buffer-limit to at least eight times its value",
+	caveat:   "a stuck client holds that much memory",
 	apply: func(p *problem) edit {
 		n, factor := &p.Node, int64(p.scaled(8, 4))
 		path := patch.Path("node.client_output_buffer_limit_normal")
@@ -108,7 +109,7 @@ var memoryMitigations = []mitigation{{
 	},
 }, {
 	name:       "expire-keys",
-	fixes:      causes{rule.OutOfMemory, rule.Eviction},
+	relieves:   resources{resource.Memory},
 	when:       "new keys are written with no TTL, or fill the memory before they expire",
 	change:     "write each new key with SET EX, and a TTL short enough for the keys to fit in memory",
 	tradeOff:   "the TTL shown takes effect within the run; choose the longest that fits in production",
@@ -124,16 +125,17 @@ var memoryMitigations = []mitigation{{
 	}),
 }, {
 	name:     "protect-queues",
-	fixes:    causes{rule.EvictedData},
+	relieves: resources{resource.Memory},
 	when:     "the eviction policy may delete queues, streams or counters",
 	change:   "evict only keys that have a TTL (maxmemory-policy volatile-lru)",
 	tradeOff: "writes fail when no such key is left",
 	apply: func(p *problem) edit {
-		return set("node.maxmemory_policy", "volatile-lru").onlyIf(strings.HasPrefix(p.Node.MaxmemoryPolicy, "allkeys"))
+		return set("node.maxmemory_policy", "volatile-lru").
+			onlyIf(p.has(rule.EvictedData) && strings.HasPrefix(p.Node.MaxmemoryPolicy, "allkeys"))
 	},
 }, {
 	name:         "more-memory",
-	fixes:        causes{rule.OutOfMemory, rule.Eviction, rule.EvictedData, rule.CopyOnWrite},
+	relieves:     resources{resource.Memory},
 	when:         "maxmemory is set, and is below what the node type offers, if there is one",
 	change:       "give each node more memory",
 	tradeOff:     "data that grows without bound fills it again",
@@ -147,14 +149,33 @@ var memoryMitigations = []mitigation{{
 		n, factor := &p.Node, p.scaled(max(2, p.outcome.Cost.MemoryNeeded/targetUtilization), 4)
 		size := patch.Bytes(roundUp(factor * float64(n.Maxmemory)))
 		limit := patch.Bytes(roundUp(factor * float64(n.MemoryLimit)))
+		if n.MemoryLimit > 0 { // Otherwise the container would be full before maxmemory is reached.
+			limit = max(limit, patch.Bytes(roundUp(float64(int64(size)+n.ResidentExcess)/containerShare)))
+		}
 		return set("node.maxmemory", size).
 			alsoIf(limit > 0, "node.memory_limit", limit, "raise maxmemory to "+text.Bytes.Short(float64(size))).
 			onlyIf(size > 0).
 			describe("give each node %s of memory", text.Bytes.Short(float64(max(size, limit))))
 	},
 }, {
+	name:     "lower-maxmemory",
+	relieves: resources{resource.Memory},
+	when:     "a node that evicts keys would outgrow its container before it reaches maxmemory",
+	change:   "lower maxmemory until the process fits in its container",
+	caveat:   "only if a lower hit ratio is acceptable",
+	apply: func(p *problem) edit {
+		n, use := &p.Node, p.outcome.SLO.Find(result.Quantity{Metric: metric.MemoryContainerMax})
+		if use == nil || use.Verdict != result.Fail || n.MaxmemoryPolicy == "noeviction" {
+			return edit{}
+		}
+		excess := p.scaled(float64(use.Value-containerShare*use.Limit)*float64(n.MemoryLimit), 1.5)
+		size := patch.Bytes(roundUp(max(0, float64(n.Maxmemory)-excess)))
+		return set("node.maxmemory", size).onlyIf(size > 0).
+			describe("lower maxmemory to %s", text.Bytes.Short(float64(size)))
+	},
+}, {
 	name:     "eviction",
-	fixes:    causes{rule.OutOfMemory},
+	relieves: resources{resource.Memory},
 	when:     "writes are rejected; only keys with a TTL are evicted if a workload must keep its data",
 	change:   "evict keys when memory is full",
 	tradeOff: "evicted keys are lost, including sessions and locks",
@@ -177,6 +198,9 @@ var memoryMitigations = []mitigation{{
 		return e.describe("evict keys when memory is full (maxmemory-policy %s)", policy)
 	},
 }}
+
+// containerShare is the share of a container's memory that a mitigation plans to use.
+const containerShare = 0.9
 
 // keyOverhead is the approximate memory used by a key or an element besides its value, in
 // bytes.
@@ -223,11 +247,11 @@ func (p *problem) deepestBacklog(w *scenario.Workload) (jobs float64) {
 }
 
 var persistenceMitigations = []mitigation{{
-	name:   "larger-replica-buffer",
-	fixes:  causes{rule.ResyncLoop},
-	when:   "replicas have an output buffer limit",
-	change: "raise the replicas' client-output-buffer-limit to eight times its value",
-	caveat: "needs that much spare memory",
+	name:     "larger-replica-buffer",
+	relieves: resources{resource.Replication},
+	when:     "replicas have an output buffer limit",
+	change:   "raise the replicas' client-output-buffer-limit to eight times its value",
+	caveat:   "needs that much spare memory",
 	apply: func(p *problem) edit {
 		n, factor := &p.Node, int64(p.scaled(8, 4))
 		return set("node.client_output_buffer_limit_replica", patch.Bytes(factor*n.ReplicaBufferHard)).
@@ -237,16 +261,19 @@ var persistenceMitigations = []mitigation{{
 	},
 }, {
 	name:         "faster-disk",
-	fixes:        causes{rule.Fsync},
+	relieves:     resources{resource.NodeStalls},
 	when:         "an fsync takes more than 2 ms",
 	change:       "use a disk that syncs in 1 ms, such as a local SSD",
 	addsCapacity: true,
 	apply: func(p *problem) edit {
-		return set("node.fsync_latency", "1ms").onlyIf(p.Node.FsyncLatency.Mean() > 2*time.Millisecond)
+		return set(
+			"node.fsync_latency",
+			"1ms",
+		).onlyIf(p.Node.AppendOnly && p.Node.FsyncLatency.Mean() > 2*time.Millisecond)
 	},
 }, {
 	name:         "smaller-nodes",
-	fixes:        causes{rule.Fork, rule.Loading, rule.ResyncLoop, rule.CopyOnWrite},
+	relieves:     resources{resource.NodeStalls, resource.RecoveryTime, resource.Replication, resource.Memory},
 	when:         "each primary holds a large data set",
 	change:       "divide the data among four times as many primaries",
 	addsCapacity: true,
@@ -261,9 +288,8 @@ var persistenceMitigations = []mitigation{{
 			onlyIf(isLarge && p.Cluster.Primaries <= 250)
 	},
 }, {
-	name: "fewer-replicas",
-	fixes: causes{rule.Replication, rule.FanOut, rule.ClusterBus, rule.Bandwidth,
-		rule.BandwidthCredits},
+	name:     "fewer-replicas",
+	relieves: resources{resource.Replication, resource.ClusterBus, resource.Link},
 	when:     "primaries have several replicas, and clients do not read from them",
 	change:   "keep one replica per primary",
 	tradeOff: "after a failover, the shard has no replica until the old primary returns",
@@ -277,7 +303,7 @@ var persistenceMitigations = []mitigation{{
 
 var migrationMitigations = []mitigation{{
 	name:     "gentler-migration",
-	fixes:    causes{rule.Migration, rule.Redirects, rule.Bandwidth, rule.FalseFailover},
+	relieves: resources{resource.Resharding, resource.Routing, resource.Link, resource.NodeStalls},
 	when:     "slots are migrated key by key, in large batches or several at a time",
 	change:   "migrate one slot at a time, in batches of 10 keys",
 	tradeOff: "the migration takes longer",
@@ -289,7 +315,7 @@ var migrationMitigations = []mitigation{{
 	},
 }, {
 	name:     "parallel-migration",
-	fixes:    causes{rule.SlowMigration},
+	relieves: resources{resource.Resharding},
 	when:     "several slots are migrated key by key, and the version has no atomic migration",
 	change:   "migrate several slots at a time",
 	tradeOff: "it needs a tool other than redis-cli, and more commands are redirected meanwhile",
@@ -304,7 +330,7 @@ var migrationMitigations = []mitigation{{
 	},
 }, {
 	name:     "atomic-migration",
-	fixes:    causes{rule.Migration, rule.SlowMigration, rule.Redirects, rule.FalseFailover},
+	relieves: resources{resource.Resharding, resource.Routing, resource.NodeStalls},
 	when:     "slots are migrated key by key",
 	change:   "use atomic slot migration",
 	tradeOff: "it needs Valkey 9 or Redis 8.4, and pauses writes briefly",
@@ -321,7 +347,7 @@ var migrationMitigations = []mitigation{{
 	},
 }, {
 	name:     "larger-migration-batches",
-	fixes:    causes{rule.SlowMigration, rule.Migration},
+	relieves: resources{resource.Resharding},
 	when:     "slots are migrated key by key, in small batches",
 	change:   "migrate more keys per MIGRATE command",
 	tradeOff: "each command blocks both nodes for longer",
@@ -333,10 +359,10 @@ var migrationMitigations = []mitigation{{
 			describe("migrate %d keys per MIGRATE command (--cluster-pipeline)", size)
 	},
 }, {
-	name:   "drain-evenly",
-	fixes:  causes{rule.OutOfMemory, rule.Eviction, rule.UnevenSlots, rule.Imbalance},
-	when:   "a drain moves all of its slots to one primary",
-	change: "spread the drained slots over all remaining primaries",
+	name:     "drain-evenly",
+	relieves: resources{resource.Memory, resource.NodeCPU},
+	when:     "a drain moves all of its slots to one primary",
+	change:   "spread the drained slots over all remaining primaries",
 	apply: func(p *problem) edit {
 		return p.eachEvent(
 			func(e *fault.Event) edit { return set("to", "").onlyIf(e.Do == fault.DoDrain && e.Others != nil) },
@@ -344,7 +370,7 @@ var migrationMitigations = []mitigation{{
 	},
 }, {
 	name:      "fix-slots",
-	fixes:     causes{rule.SlotUnassigned, rule.Migration},
+	relieves:  resources{resource.Redundancy, resource.Resharding},
 	when:      "a migration was interrupted, or slots were unassigned",
 	change:    "run redis-cli --cluster fix",
 	caveat:    "a slot whose owner is gone loses its keys",
@@ -370,20 +396,11 @@ func migratesKeys(e *fault.Event) bool {
 	return e.MovesSlots() && !e.Tool.Atomic && e.Do != fault.DoClusterFix
 }
 
-// busyThread lists the causes that more main threads can absorb.
-var busyThread = causes{rule.HotKey, rule.HotSlot, rule.Imbalance, rule.Burst,
-	rule.SlowCommand, rule.BigValues, rule.Expiration, rule.Replication, rule.FanOut,
-	rule.RetryStorm, rule.SplitBatches, rule.LongPipeline}
-
-// protocolCauses lists the causes that can lie in a version's gossip or elections.
-var protocolCauses = causes{rule.NodeDown, rule.FailoverBlocked, rule.ClusterBus,
-	rule.SlotUnassigned}
-
 var capacityMitigations = []mitigation{{
-	name:   "fewer-io-threads",
-	fixes:  causes{rule.CoreContention, rule.CPUThrottling},
-	when:   "a node has more I/O threads than cores",
-	change: "run no more I/O threads than there are cores",
+	name:     "fewer-io-threads",
+	relieves: resources{resource.Cores},
+	when:     "a node has more I/O threads than cores",
+	change:   "run no more I/O threads than there are cores",
 	apply: func(p *problem) edit {
 		// One core stays free for background work, as in higher-cpu-limit.
 		n := max(1, p.coresPerNode()-1)
@@ -391,7 +408,7 @@ var capacityMitigations = []mitigation{{
 	},
 }, {
 	name:         "higher-cpu-limit",
-	fixes:        causes{rule.CPUThrottling},
+	relieves:     resources{resource.Cores},
 	when:         "the node's container has a CPU limit",
 	change:       "raise the CPU limit to one core per thread, plus one for background work",
 	addsCapacity: true,
@@ -404,9 +421,8 @@ var capacityMitigations = []mitigation{{
 			describe("raise the CPU limit to %d cores", cores)
 	},
 }, {
-	name: "larger-node",
-	fixes: causes{rule.Bandwidth, rule.BandwidthCredits, rule.OutOfMemory, rule.Eviction,
-		rule.CoreContention, rule.CPUThrottling},
+	name:         "larger-node",
+	relieves:     resources{resource.Cores, resource.Link, resource.Memory},
 	when:         "the scenario names a node type, and a larger one has more of the resource that ran out",
 	change:       "use the cheapest node type that has enough of that resource",
 	tradeOff:     "changing the node type replaces every node",
@@ -414,7 +430,7 @@ var capacityMitigations = []mitigation{{
 	apply:        (*problem).largerNode,
 }, {
 	name:         "more-cores",
-	fixes:        causes{rule.CoreContention},
+	relieves:     resources{resource.Cores},
 	when:         "nodes and their threads share the cores of a machine, and there is no node type",
 	change:       "use machines with a core for every thread",
 	addsCapacity: true,
@@ -426,7 +442,7 @@ var capacityMitigations = []mitigation{{
 	},
 }, {
 	name:         "more-bandwidth",
-	fixes:        causes{rule.Bandwidth, rule.BandwidthCredits},
+	relieves:     resources{resource.Link},
 	when:         "the nodes' bandwidth is limited, and there is no node type",
 	change:       "use nodes with a higher baseline bandwidth",
 	addsCapacity: true,
@@ -443,10 +459,9 @@ var capacityMitigations = []mitigation{{
 			describe("use nodes with a baseline bandwidth of %d Mbit/s", megabits)
 	},
 }, {
-	name:  "more-primaries",
-	fixes: causes{rule.Load},
-	eases: append(causes{rule.Bandwidth, rule.BandwidthCredits, rule.OutOfMemory, rule.Eviction},
-		busyThread...),
+	name:         "more-primaries",
+	relieves:     resources{resource.NodeCPU, resource.Link, resource.Memory},
+	isGeneric:    true,
 	when:         "the deployment is a cluster",
 	change:       "add primaries, at least doubling their number",
 	tradeOff:     notMoved,
@@ -461,19 +476,22 @@ var capacityMitigations = []mitigation{{
 		return e.onlyIf(p.isCluster() && n > p.Cluster.Primaries).describe("use %d primaries", n)
 	},
 }, {
-	name:  "cluster",
-	fixes: causes{rule.Load, rule.Imbalance},
-	eases: append(causes{rule.Bandwidth, rule.BandwidthCredits, rule.OutOfMemory, rule.Eviction,
-		rule.NodeDown, rule.Loading}, busyThread...),
-	when:   "there is a single primary, and no operation needs several keys in different slots",
-	change: "move to a cluster",
+	name:      "cluster",
+	relieves:  resources{resource.NodeCPU, resource.Link, resource.Memory, resource.RecoveryTime},
+	isGeneric: true,
+	when:      "there is a single primary, and no operation needs several keys in different slots",
+	change:    "move to a cluster",
 	tradeOff: "the application needs a cluster client, and the keys of a script, transaction or multi-key command " +
 		"must share a hash tag",
 	addsCapacity: true,
 	apply: func(p *problem) edit {
 		n := max(3, p.scaledPrimaries()) // With fewer, one failure leaves no majority.
+		// A fault could spare a few keys merely because it names another primary than theirs.
+		mayEscape := p.strains(resource.RecoveryTime) &&
+			p.anyWorkload(func(w *scenario.Workload) bool { return numKeys(w) <= hottestKeys })
 		return set("cluster.kind", "cluster").and("cluster.primaries", n).
 			andIf(!p.Cluster.Gossip && p.anySends("publish spublish"), "cluster.gossip", true).
+			onlyIf(!mayEscape).
 			onlyIf(!p.isCluster() && p.Cluster.Primaries == 1 && !p.anyWorkload(isAtomic) &&
 				!p.targets(fault.AtSentinel) && !p.targets(fault.AtSentinels)).
 			tradeOffIf(p.anySends("publish"), "PUBLISH is copied to every node, unless it is replaced with SPUBLISH").
@@ -481,10 +499,9 @@ var capacityMitigations = []mitigation{{
 			describe("move to a cluster of %d primaries", n)
 	},
 }, {
-	name:  "more-read-replicas",
-	fixes: causes{rule.Load},
-	eases: causes{rule.HotKey, rule.HotSlot, rule.Imbalance, rule.BigValues, rule.Bandwidth,
-		rule.BandwidthCredits, rule.SlowCommand},
+	name:         "more-read-replicas",
+	relieves:     resources{resource.NodeCPU, resource.Link},
+	isGeneric:    true,
 	when:         "the busy workload is read-heavy",
 	change:       "add replicas, and spread reads over them",
 	tradeOff:     "a read can miss a recent write, and the problem returns if too many replicas are down",
@@ -499,10 +516,9 @@ var capacityMitigations = []mitigation{{
 			describe("give each primary %s, and spread reads over all nodes", text.Plural(float64(n), "replica"))
 	},
 }, {
-	name:  "io-threads",
-	fixes: causes{rule.Load},
-	eases: causes{rule.HotKey, rule.HotSlot, rule.Imbalance, rule.Burst, rule.BigValues,
-		rule.FanOut},
+	name:         "io-threads",
+	relieves:     resources{resource.NodeCPU},
+	isGeneric:    true,
 	when:         "the version has I/O threads, they are off, and each node has at least four cores",
 	change:       "use four I/O threads",
 	tradeOff:     "each node needs four cores, and commands still run on one thread",
@@ -514,13 +530,15 @@ var capacityMitigations = []mitigation{{
 		).onlyIf(p.Node.IOThreads <= 1 && p.Cluster.Behavior().IOThreads && p.coresPerNode() >= 4)
 	},
 }, {
-	name:  "upgrade",
-	fixes: append(causes{rule.WritePause, rule.Eviction}, protocolCauses...),
-	eases: causes{rule.FanOut, rule.TopologyQueries, rule.Replication, rule.ResyncLoop,
-		rule.Expiration, rule.Rehashing, rule.Loading, rule.Unknown},
-	when:     "a newer version is modeled",
-	change:   "upgrade to the newest version of the same server",
-	tradeOff: "every node has to be restarted",
+	name: "upgrade",
+	relieves: resources{
+		resource.NodeCPU, resource.NodeStalls, resource.Memory, resource.RecoveryTime,
+		resource.Routing, resource.Replication, resource.ClusterBus, resource.Freshness,
+	},
+	isGeneric: true,
+	when:      "a newer version is modeled",
+	change:    "upgrade to the newest version of the same server",
+	tradeOff:  "every node has to be restarted",
 	apply: func(p *problem) edit {
 		newest := p.newestVersion(p.Cluster.Engine())
 		return set("cluster.version", newest).
@@ -528,12 +546,12 @@ var capacityMitigations = []mitigation{{
 			describe("upgrade to %s", newest)
 	},
 }, {
-	name:     "switch-to-valkey",
-	fixes:    protocolCauses,
-	eases:    causes{rule.Replication},
-	when:     "a cluster runs Redis, whose elections, gossip and replication differ from Valkey's",
-	change:   "switch to the newest version of Valkey",
-	tradeOff: "every node has to be replaced, and Valkey cannot load data written by Redis 7.4 or later",
+	name:      "switch-to-valkey",
+	relieves:  resources{resource.RecoveryTime, resource.Replication, resource.ClusterBus, resource.Freshness},
+	isGeneric: true,
+	when:      "a cluster runs Redis, whose elections, gossip and replication differ from Valkey's",
+	change:    "switch to the newest version of Valkey",
+	tradeOff:  "every node has to be replaced, and Valkey cannot load data written by Redis 7.4 or later",
 	apply: func(p *problem) edit {
 		newest := p.newestVersion(catalog.Valkey)
 		return set("cluster.version", newest).describe("switch to %s", newest).onlyIf(newest != "").
@@ -558,7 +576,9 @@ func (p *problem) anySends(names string) bool {
 // ordinary failover, unless an SLO makes small gains matter.
 func (p *problem) isVersionDependent() bool {
 	timeout, _ := p.FailureTimeout()
-	ordinary := p.is(rule.NodeDown) &&
+	isPlainOutage := p.strains(resource.RecoveryTime) && !p.strains(resource.Redundancy) &&
+		!p.strains(resource.NodeStalls) && !p.is(rule.Loading)
+	ordinary := isPlainOutage &&
 		(p.outcome.Control == nil || p.outcome.Control.Longest.Mean < 1e6*maxFailoverTime(timeout).Seconds())
 	return !ordinary || p.missesFailoverSLO()
 }
@@ -594,9 +614,9 @@ func (p *problem) largerNode() edit {
 	}
 	amount := func(t *catalog.NodeType) float64 {
 		switch {
-		case p.is(rule.Bandwidth, rule.BandwidthCredits):
+		case p.strains(resource.Link):
 			return float64(t.Bandwidth)
-		case p.is(rule.OutOfMemory, rule.Eviction):
+		case p.strains(resource.Memory):
 			return float64(t.UsableMemory())
 		}
 		return cmp.Or(t.CPUBaseline, float64(t.Cores))
@@ -604,11 +624,11 @@ func (p *problem) largerNode() edit {
 	current, all := p.Node.Hardware, catalog.Builtin()
 	needed := 0.9 * p.scaleFactor() * amount(current) // the next size has roughly, not exactly, twice as much
 	maxmemory := p.scaleFactor() * float64(p.Node.Maxmemory)
-	if p.is(rule.OutOfMemory, rule.Eviction) && maxmemory > 0 && maxmemory <= amount(current) {
+	if p.strains(resource.Memory) && maxmemory > 0 && maxmemory <= amount(current) {
 		return edit{} // Raising maxmemory is enough.
 	}
 	for _, n := range p.outcome.Nodes {
-		if p.is(rule.Bandwidth, rule.BandwidthCredits) {
+		if p.strains(resource.Link) {
 			// A node that bursts transfers more than its baseline, so a multiple of that may still be too little.
 			const maxUtilization = 0.8
 			needed = max(needed, n.BytesIn/maxUtilization, n.BytesOut/maxUtilization)

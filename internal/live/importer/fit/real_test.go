@@ -212,7 +212,7 @@ func TestRealQuotas(t *testing.T) {
 func adviseOnReal(t *testing.T, sources, set string) *result.Advice {
 	t.Helper()
 	s := importReal(t, strings.Fields(sources)...).load(t, strings.Fields(set)...)
-	a, err := advice.Find(t.Context(), lab.New(lab.Options{}), s)
+	a, err := advice.Find(t.Context(), lab.New(lab.Options{}), s, nil)
 	if err != nil {
 		t.Fatal(err)
 	}

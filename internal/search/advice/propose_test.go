@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"hotslot/internal/patch"
+	"hotslot/internal/rule"
 	"hotslot/internal/run/experiment"
 	"hotslot/internal/run/lab"
 	"hotslot/internal/run/ranking"
@@ -35,6 +36,7 @@ func workloadsOfEveryKind() map[string]string {
 			counts.sadd = 5000`,
 		"job": `kind = "burst", keys = "k:%d", count = 400, size = 400, from = "1ms", every = "1s", workers = 8,
 			command = "mset", keys_per_command = 40, split = "per-node"`,
+		"tagged":   `kind = "keys", keys = "k:{%t}:%d", tags = 6, count = 60, rate = "400/s"`,
 		"patterns": `kind = "keys", keys = "k", rate = "400/s", mix.publish = 1, subscribed_patterns = 100`,
 		"lock":     `kind = "keys", keys = "k", purpose = "lock", workers = 4, mix.set = 1, retry_delay = "1ms"`,
 	}
@@ -92,12 +94,13 @@ var onlyFor = map[string]string{
 	"worker":  "deeper-pipelines",
 	"unsplit": "split-by-slot",
 	"new":     "expire-keys",
+	"tagged":  "spread-tags",
 	"script":  "bounded-scripts lighter-script",
 }
 
 // notAboutCommands lists the mitigations in the tested tables that change only the servers or the events.
 const notAboutCommands = `even-slots balance-slots own-shard no-monitor shorter-commands async-flush lazy-free
-	limit-output-buffers larger-output-buffers protect-queues more-memory eviction`
+	limit-output-buffers larger-output-buffers protect-queues more-memory lower-maxmemory eviction`
 
 // On every command and kind of workload that it accepts, a mitigation of the application's traffic is valid,
 // changes the run, and causes no errors. Unless it is a question, it also keeps the useful work.
@@ -127,11 +130,7 @@ func TestEveryCommandAndKind(t *testing.T) {
 				continue
 			}
 			base := problem{Settings: today.Settings, outcome: today.Result, isSized: true}
-			var suspects []result.Diagnostic
-			for _, rule := range slices.Backward(m.fixes) {
-				suspects = append(suspects, result.Diagnostic{Rule: rule})
-			}
-			p, ok := m.propose(base, suspects)
+			p, ok := m.propose(base, everyFinding())
 			if !ok || m.name == "slower-polling" && name != "lock" {
 				continue
 			}
@@ -164,6 +163,15 @@ func TestEveryCommandAndKind(t *testing.T) {
 	}
 }
 
+// everyFinding returns a finding of each rule, starting with a hot key.
+func everyFinding() []result.Diagnostic {
+	all := []result.Diagnostic{finding(rule.HotKey)}
+	for _, name := range rule.Names() {
+		all = append(all, finding(result.Rule(name)))
+	}
+	return all
+}
+
 // advisorFor returns an advisor that has run the baseline of a scenario.
 func advisorFor(t *testing.T, l *lab.Lab, text string) (*advisor, error) {
 	s, err := reading(text)(scenario.Options{})
@@ -177,8 +185,8 @@ func advisorFor(t *testing.T, l *lab.Lab, text string) (*advisor, error) {
 	return a, nil
 }
 
-// proposalFor returns the named mitigation for a scenario, as if it had the first cause that the mitigation
-// fixes. It fails the test if the proposed settings are invalid.
+// proposalFor returns the named mitigation for a scenario, as if it had every finding.
+// It fails the test if the proposed settings are invalid.
 func proposalFor(t *testing.T, name, text string) (p Proposal, ok bool) {
 	t.Helper()
 	a, err := advisorFor(t, lab.New(lab.Options{}), "duration = '50ms'\nwarmup = '0s'\n"+text)
@@ -189,8 +197,7 @@ func proposalFor(t *testing.T, name, text string) (p Proposal, ok bool) {
 	for _, topic := range table {
 		for _, m := range topic.rows {
 			if m.name == name {
-				p, ok = m.propose(problem{Settings: today.Settings, outcome: today.Result},
-					[]result.Diagnostic{{Rule: m.fixes[0]}})
+				p, ok = m.propose(problem{Settings: today.Settings, outcome: today.Result}, everyFinding())
 			}
 		}
 	}

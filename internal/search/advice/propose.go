@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"hotslot/internal/patch"
+	"hotslot/internal/resource"
 	"hotslot/internal/rule"
 	"hotslot/internal/scenario"
 	"hotslot/internal/scenario/catalog"
@@ -13,14 +14,16 @@ import (
 	"hotslot/result"
 )
 
+// This file is the second stage of the search: it proposes the mitigations that relieve what the findings strain.
+
 // A mitigation is one row of the table of known fixes. The prose fields appear in reports
 // and in docs/reference/mitigations.md.
 type mitigation struct {
 	name string
 
-	fixes causes // causes that it removes
-	eases causes // causes that it only works around, by adding capacity or hiding the symptom
+	relieves resources // it is tried for each finding that strains one of these
 
+	isGeneric     bool // it does not remove a cause, but adds capacity or hides the symptom
 	perProcess    bool // it saves less when the same load comes from more client processes
 	addsCapacity  bool // it takes more or larger machines
 	inApplication bool // it changes the application, although the scenario describes that part as an event
@@ -39,7 +42,22 @@ type mitigation struct {
 	apply func(p *problem) edit
 }
 
-type causes []result.Rule
+type resources []resource.Kind
+
+// helpWith reports whether d strains one of the resources.
+func (all resources) helpWith(d *result.Diagnostic) bool {
+	return slices.ContainsFunc(all, func(r resource.Kind) bool { return slices.Contains(d.Strains, r) })
+}
+
+// removes reports whether m is aimed at the cause that d names. An even load has no other cure than capacity.
+func (m *mitigation) removes(d *result.Diagnostic) bool {
+	return m.relieves.helpWith(d) && (!m.isGeneric || d.Rule == rule.Load)
+}
+
+// finding returns a diagnostic that no rule has reported, for the search to act on.
+func finding(name result.Rule, subjects ...result.Ref) result.Diagnostic {
+	return result.Diagnostic{Rule: name, Strains: rule.Strains(name), Subjects: subjects}
+}
 
 // A topic is a section of the table.
 type topic struct {
@@ -89,9 +107,7 @@ func (c *Candidate) proposals(isSized bool) (all []Proposal) {
 		if cause.Rule == rule.Unknown ||
 			cause.Name(result.WorkloadRef) != "" && !slices.ContainsFunc(c.culprit, isNamed) {
 			// The rules have missed how the culprit does its harm, so try the usual ways.
-			for _, usual := range (causes{rule.SlowCommand, rule.BigValues, rule.SplitBatches}) {
-				suspects = slices.Insert(suspects, 0, result.Diagnostic{Rule: usual, Severity: result.Warning})
-			}
+			suspects = slices.Insert(suspects, 0, finding(rule.SplitBatches))
 		}
 		for i, d := range suspects {
 			if d.Name(result.WorkloadRef) == "" {
@@ -124,7 +140,7 @@ func suspects(s *result.Strategy) []result.Diagnostic {
 			d.CausedBy == rule.Polling // Spreading wasted work over more nodes only makes room for more of it.
 	})
 	if least == result.Suspicious && s.Utilization() > targetUtilization/2 && len(s.Accounting.Events) == 0 {
-		all = append(all, result.Diagnostic{Rule: rule.Load})
+		all = append(all, finding(rule.Load))
 	}
 	return all
 }
@@ -135,21 +151,21 @@ func isAftermath(s *result.Strategy, d *result.Diagnostic) bool {
 	const second = 1e6
 	brief := d.Period != result.Period{} && !d.Period.Ongoing
 	interrupted := s.Accounting.Fault != nil && s.Control.LongestOutage() >= second || d.CausedBy == rule.Stall
-	return interrupted && (brief || d.Severity < result.Warning) &&
-		slices.Contains(causes{rule.Load, rule.Imbalance, rule.HotKey, rule.HotSlot,
-			rule.Burst, rule.RetryStorm}, d.Rule)
+	backlogs := []result.Rule{
+		rule.Load, rule.Imbalance, rule.HotKey, rule.HotSlot, rule.HotNode, rule.CPUImbalance, rule.Burst,
+		rule.RetryStorm, rule.UnevenTags,
+	}
+	return interrupted && (brief || d.Severity < result.Warning) && slices.Contains(backlogs, d.Rule)
 }
 
 // propose adapts m to the most important suspect for which its preconditions hold. Fixing a mere
 // symptom counts as generic.
 func (m *mitigation) propose(base problem, suspects []result.Diagnostic) (Proposal, bool) {
-	for _, addressed := range []causes{m.fixes, m.eases} {
-		for i := range suspects {
-			if cause := &suspects[i]; slices.Contains(addressed, cause.Rule) {
-				if p, ok := m.adapt(base.withCause(cause)); ok {
-					p.Generic = isMereSymptom(base.outcome, cause) || !slices.Contains(m.fixes, cause.Rule)
-					return p, true
-				}
+	for i := range suspects {
+		if cause := &suspects[i]; m.relieves.helpWith(cause) {
+			if p, ok := m.adapt(base.withCause(cause)); ok {
+				p.Generic = isMereSymptom(base.outcome, cause) || !m.removes(cause)
+				return p, true
 			}
 		}
 	}
@@ -161,11 +177,11 @@ func (m *mitigation) propose(base problem, suspects []result.Diagnostic) (Propos
 func (m *mitigation) proposeForBusyNode(base problem) (Proposal, bool) {
 	busy := &base.outcome.Accounting.Profile
 	isLoaded := busy.Utilization > targetUtilization && busy.Period == result.Period{}
-	if !isLoaded || m.addsCapacity || !slices.Contains(slices.Concat(m.fixes, m.eases), rule.Load) {
+	if !isLoaded || m.addsCapacity || !slices.Contains(m.relieves, resource.NodeCPU) {
 		return Proposal{}, false
 	}
 	for _, w := range busy.Workloads {
-		load := &result.Diagnostic{Rule: rule.Load, Subjects: []result.Ref{{Kind: result.WorkloadRef, Name: w}}}
+		load := new(finding(rule.Load, result.Ref{Kind: result.WorkloadRef, Name: w}))
 		if p, ok := m.adapt(base.withCause(load)); ok && !p.isDisallowed() {
 			p.Generic = true
 			return p, true

@@ -1,0 +1,279 @@
+package advice
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+
+	"hotslot/internal/patch"
+	"hotslot/internal/run/lab"
+	"hotslot/internal/run/ranking"
+	"hotslot/internal/scenario"
+	"hotslot/internal/scenario/threshold"
+	"hotslot/internal/text"
+	"hotslot/result"
+)
+
+// This file is the fourth stage of the search. An option is recommended only after a plain run, a test of its recovery
+// from failures, and a longer run with a new seed.
+
+// confirmLeaders puts the options that would be recommended through those runs. The next best takes the place of one
+// that fails.
+func (a *advisor) confirmLeaders() error {
+	for {
+		if err := a.runLeaders(); err != nil {
+			return err
+		}
+		leaders := a.confirmed.shortlist()
+		i := slices.IndexFunc(leaders, func(c *Candidate) bool { return c.retest == nil })
+		if i < 0 {
+			return nil
+		}
+		if err := a.retest(leaders[i]); err != nil {
+			return err
+		}
+	}
+}
+
+// runLeaders gives a plain run to each option that the screen would put in the report. If that does not keep the
+// screen's promise, the search goes on without the option.
+func (a *advisor) runLeaders() error {
+	for a.isScreened() {
+		shortlist := a.search.shortlist()
+		i := slices.IndexFunc(shortlist, func(c *Candidate) bool { return c.plain == nil })
+		if i < 0 {
+			return a.doubtScreen()
+		}
+		c := shortlist[i]
+		if err := a.runPlain(c); err != nil {
+			return err
+		}
+		if p := c.plain; p.Result == nil || !p.Result.Improves || p.drawback() > max(leavesOutWork, c.drawback()) {
+			if err := a.search.refute(c, "does worse in a plain run"); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}
+
+// doubtScreen gives plain runs to the scenario's own strategies and to the first two options, unless there is a
+// solution. The screen may have underrated them.
+func (a *advisor) doubtScreen() error {
+	const first = 2
+	if slices.ContainsFunc(a.confirmed.tried, (*Candidate).isSolution) {
+		return nil
+	}
+	for i, c := range a.search.ranked() {
+		if i >= first && !c.isOwn() {
+			continue
+		}
+		if err := a.runPlain(c); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// runPlain sets c.plain, unless c has had a plain run. Its Result is nil if the run is too large.
+func (a *advisor) runPlain(c *Candidate) error {
+	if !a.isScreened() || c.plain != nil {
+		return nil
+	}
+	plain := &Candidate{Name: c.Name, Proposals: c.Proposals, inherited: c.inherited, trial: c.trial, screened: c}
+	if err := a.simulate(a.plain, plain); err != nil {
+		return err
+	}
+	if c.plain = plain; plain.Result != nil {
+		a.confirmed.record(plain)
+	}
+	return nil
+}
+
+// retest refutes c if it does not hold up in a failure or in a longer run. A test that is too
+// large to simulate becomes a caveat.
+func (a *advisor) retest(c *Candidate) error {
+	var runs result.Retest
+	var failure string
+	for _, test := range []func(*Candidate, *result.Retest) (string, error){a.compareRecoveries, a.rerun} {
+		var err error
+		if failure, err = test(c, &runs); lab.CannotRun(err) {
+			c.addCaveat(condition("too large to retest"))
+		} else if err != nil {
+			return err
+		}
+		if failure != "" {
+			break
+		}
+	}
+	inSearch := cmp.Or(c.screened, c)
+	c.retest, inSearch.retest, inSearch.stuckOn = &runs, &runs, c.stuckOn
+	if failure == "" {
+		return nil
+	}
+	c.addCaveat(result.Caveat{Kind: result.FailedRetest, Text: failure})
+	a.confirmed.baseline.Assess(c.Result)
+	return a.search.refute(inSearch, failure)
+}
+
+// addCaveat adds what a retest has shown to c, and to its run on the screen, by which the search orders it.
+func (c *Candidate) addCaveat(caveat result.Caveat) {
+	c.Result.Caveats = c.Result.Caveats.With(caveat)
+	if c.screened != nil {
+		c.screened.addCaveat(caveat)
+	}
+}
+
+// longer is how many times the scenario's duration a rerun lasts.
+const longer = 3
+
+// rerun runs c for longer and with a new seed, because it may have been lucky or may only postpone the
+// problem. These runs have no budget, because a storm in them is what they are meant to find.
+// A longer run dilutes an event or a rare burst, so with those it first repeats the original duration.
+// It describes the failure if c misses the SLO only in these runs.
+func (a *advisor) rerun(c *Candidate, runs *result.Retest) (failure string, err error) {
+	if c.Result.SLO.Verdict == result.Fail {
+		return "", nil
+	}
+	fresh := withFreshSeeds(c.trial, 1)
+	if c.hasEpisodes() {
+		r, err := a.run(fresh)
+		if err != nil {
+			return "", err
+		}
+		if r.Strategies[0].SLO.Verdict == result.Fail {
+			return "misses the SLO with another seed", nil
+		}
+	}
+	later := c.laterLimits()
+	r, err := a.runLonger(fresh, later)
+	if err != nil {
+		return "", err
+	}
+	isLater := func(t result.Threshold) bool {
+		return slices.ContainsFunc(later, func(l threshold.Threshold) bool { return l.Expr == t.Expr })
+	}
+	s := &r.Strategies[0]
+	runs.Rerun = &result.Rerun{Seed: r.Seeds[0], Duration: r.Duration, SLO: s.SLO.Without(isLater)}
+	switch verdict := runs.Rerun.SLO.Verdict; {
+	case verdict == result.Fail:
+		return "misses the SLO in a longer run", nil
+	case verdict == result.Inconclusive && c.Result.SLO.IsMet():
+		c.addCaveat(condition("a longer run is inconclusive"))
+	}
+	return a.findMovedProblem(s, later)
+}
+
+// runLonger runs t for the duration of a rerun, with further limits.
+func (a *advisor) runLonger(t lab.Trial, limits []threshold.Threshold) (*result.Result, error) {
+	t = t.Lasting(longer * t.Settings().Duration)
+	t.Limits = slices.Concat(t.Limits, limits)
+	return a.run(t)
+}
+
+// hasEpisodes reports whether c has an event or a periodic job.
+func (c *Candidate) hasEpisodes() bool {
+	isPeriodic := func(w scenario.Workload) bool { return w.Kind.Info().Periodic }
+	return c.trial.HasEvents() || slices.ContainsFunc(c.Settings.Workloads, isPeriodic)
+}
+
+// laterLimits repeats the limits of c for the periods of a rerun that follow the one that they cover. If an option
+// delays or stretches work, the harm can move to one of those. Each is as long as the first, so that it is no more
+// diluted, unless that would make too many.
+func (c *Candidate) laterLimits() (all []threshold.Threshold) {
+	const mostPeriods = 30
+	s := c.Settings
+	end := s.Warmup + longer*s.Duration
+	for _, l := range c.trial.Limits {
+		info, first := l.Quantity.Metric.Info(), l.Quantity.Window
+		if !l.Quantity.HasWindow() && c.hasEpisodes() {
+			first = result.Window{From: s.Warmup, To: s.Warmup + s.Duration}
+		}
+		hasFixedTimes := first == result.Window{From: first.From, To: first.To} && first.To > first.From
+		if !hasFixedTimes || l.AtPeak || !l.IsUpperBound() || !info.AcceptsWindow() || info.RepeatsRun() {
+			continue
+		}
+		l.Quantity.Window = result.Window{}
+		length := max(first.To-first.From, (end-first.To)/mostPeriods)
+		for from := first.To; from < end; from += length {
+			to := min(from+length, end) // The last period overlaps the one before, to be as long.
+			all = append(all, l.ForPeak(result.Window{From: max(first.To, to-length), To: to}))
+		}
+	}
+	return all
+}
+
+// findMovedProblem describes the failure if s, the rerun of an option, misses one of the later limits where the
+// original strategy does clearly better.
+func (a *advisor) findMovedProblem(s *result.Strategy, later []threshold.Threshold) (failure string, err error) {
+	holds := func(l threshold.Threshold) bool { return !isMissed(s, l.Quantity) }
+	missed := slices.DeleteFunc(slices.Clone(later), holds)
+	if len(missed) == 0 {
+		return "", nil
+	}
+	r, err := a.runLonger(withFreshSeeds(a.original.trial, 1), missed)
+	if err != nil {
+		return "", err
+	}
+	was := &r.Strategies[0]
+	for _, l := range missed {
+		if !isMissed(was, l.Quantity) && ranking.Objective(s.SLO.Find(l.Quantity), s, was) == result.IsBetter {
+			return "only moves the problem to the time" + result.Quantity{Window: l.Quantity.Window}.When(), nil
+		}
+	}
+	return "", nil
+}
+
+// lossNames completes "recovers from".
+var lossNames = map[result.Loss]string{
+	result.PrimaryLoss: "a primary's crash",
+	result.ZoneLoss:    "the loss of a zone",
+	result.HostLoss:    "a crash of a primary's host",
+}
+
+// compareRecoveries tests c as the check of a pull request would. It describes the failure if c ends in a worse state
+// than the original strategy. If c only takes longer, that becomes a caveat, because it can be the price of the
+// right fix: a longer node timeout stops false failovers, but delays real ones.
+func (a *advisor) compareRecoveries(c *Candidate, runs *result.Retest) (failure string, err error) {
+	was := a.original.Settings
+	timeout, _ := was.FailureTimeout()
+	canFailOver := timeout > 0 && was.Cluster.Replicas.Max() > 0
+	if !canFailOver || !slices.ContainsFunc(c.Proposals, Proposal.affectsRecovery) {
+		return "", nil
+	}
+	changes, err := a.lab.CompareRecoveries(a.ctx, [2]lab.Version{
+		{Scenario: a.scenario, Variant: scenario.Variant{Base: a.original.Name}},
+		{Scenario: a.scenario, Variant: c.variant()},
+	}, 0)
+	if err := cmp.Or(context.Cause(a.ctx), err); err != nil {
+		return "", err
+	}
+	var slower string
+	// The last loss is that of a host, which is the one that most engineers think of.
+	for _, change := range slices.Backward(changes) {
+		if change.Loss == result.HostLoss {
+			runs.Crash = &result.Crash{Recovered: change.After.Recovered, RecoveryS: change.After.Seconds}
+		}
+		switch {
+		case !change.Fails:
+		case !change.After.Recovered:
+			c.stuckOn = change.After.Cause
+			return "does not recover from " + lossNames[change.Loss], nil
+		case slower == "":
+			slower = fmt.Sprintf("recovers from %s in %s instead of %s", lossNames[change.Loss],
+				text.Seconds(change.After.Seconds), text.Seconds(change.Before.Seconds))
+		}
+	}
+	c.addCaveat(condition(slower))
+	return "", nil
+}
+
+// affectsRecovery reports whether p configures the client library or the servers. A change to keys, commands or the
+// size of the machines alters the load, which a probe at a light load does not show.
+func (p Proposal) affectsRecovery() bool {
+	return slices.ContainsFunc(p.Settings, func(s patch.Change) bool {
+		takes := scenario.Takes(s.Path)
+		return takes == result.TakesClient || takes == result.TakesDeployment
+	})
+}

@@ -1,0 +1,135 @@
+package advice
+
+import (
+	"context"
+	"errors"
+	"regexp"
+	"slices"
+	"strings"
+	"sync"
+	"testing"
+
+	"hotslot/internal/rule"
+	"hotslot/internal/run/experiment"
+	"hotslot/internal/run/lab"
+	"hotslot/internal/scenario"
+	"hotslot/reports"
+	"hotslot/result"
+)
+
+// longWrites is like writes, but has 4M operations.
+var longWrites = strings.NewReplacer(`"1s"`, `"40s"`, "1k/s", "100k/s").Replace(writes)
+
+// isPlain reports whether r has the load and at least the duration of longWrites.
+func (r run) isPlain() bool { return r.rate("w") == 100e3 && r.Duration >= 40*sec }
+
+// Both options work, and the cheaper one leads. The figures of the screen are half as high, so they are easy to tell.
+func TestOnlyTheLeaderGetsAPlainRun(t *testing.T) {
+	f := formula(func(r run) outcome {
+		o := fastIf(r.Node.IOThreads > 1 || r.Cluster.Primaries > 3, rule.Load)
+		if !r.isPlain() {
+			o.p99 /= 2
+		} else if r.Cluster.Primaries > 3 {
+			t.Error("more primaries got a plain run")
+		}
+		return o
+	})
+	a := f.find(t, longWrites)
+	checkFacts(t, adviceFacts(a), "Has: first io-threads\nHas: screened more-primaries\nLacks: tried more-primaries.*")
+	if report := render(t, reports.Advice(a, true)); regexp.MustCompile(`500 µs|50\.0 ms`).MatchString(report) {
+		t.Errorf("the report has a figure from the screen:\n%s", report)
+	}
+}
+
+func TestScreenSuppliesNoVerdict(t *testing.T) {
+	f := formula(func(r run) outcome {
+		return fastIf(r.Node.IOThreads > 1 && !r.isPlain() || r.Cluster.Primaries > 3, rule.Load)
+	})
+	checkFacts(t, adviceFacts(f.find(t, longWrites)), "Has: first more-primaries\nHas: fail io-threads")
+}
+
+func TestScreenConfirmsNoCause(t *testing.T) {
+	const small = `workload.small = { kind = "keys", keys = "s", rate = "10/s" }`
+	for holds, want := range map[bool]string{true: "Has: cause workload small", false: "Lacks: cause .*"} {
+		f := formula(func(r run) outcome { return fastIf(r.rate("small") == 0 && (holds || !r.isPlain()), "") })
+		checkFacts(t, adviceFacts(f.find(t, longWrites+small)), want)
+	}
+}
+
+// The strategy leaves out what the baseline overrides, and works only in a plain run.
+func TestOwnStrategyOutlivesTheScreen(t *testing.T) {
+	const strategies = "[strategy.baseline]\nworkload.w.keys = 'other:%d'\n[strategy.mine]\nclient.timeout = '3s'"
+	f := formula(func(r run) outcome { return fastIf(r.Client.Timeout == 3*sec && r.isPlain(), rule.Load) })
+	checkFacts(t, adviceFacts(f.find(t, longWrites+strategies)), "Has: first mine\nHas: pass mine")
+}
+
+func TestScreenMustShowTheProblem(t *testing.T) {
+	f := formula(func(r run) outcome { return fastIf(!r.isPlain() || r.Node.IOThreads > 1, rule.Load) })
+	checkFacts(t, adviceFacts(f.find(t, longWrites)), "Has: first io-threads\nHas: fail more-primaries")
+}
+
+// The search is stopped in the plain run of its leader, or else in the longer one.
+func TestStoppedSearchIsUnconfirmed(t *testing.T) {
+	for _, needsFreshSeed := range []bool{false, true} {
+		ctx, cancel := context.WithCancel(t.Context())
+		defer cancel()
+		f := formula(func(r run) outcome {
+			if r.Node.IOThreads > 1 && r.isPlain() && r.isFresh == needsFreshSeed {
+				cancel()
+			}
+			return fastIf(r.Node.IOThreads > 1, rule.Load)
+		})
+		a, err := Find(ctx, f.lab(), reading(longWrites).load(t), nil)
+		if !errors.Is(err, context.Canceled) {
+			t.Fatal(err)
+		}
+		report := render(t, reports.Advice(a, false))
+		isMarked := regexp.MustCompile(`(?m)^UNCONFIRMED .*io-threads`).MatchString(report)
+		if !isMarked || strings.Contains(report, "TRY") || strings.Contains(report, "✓") != needsFreshSeed {
+			t.Errorf("got the report:\n%s", report)
+		}
+	}
+}
+
+func TestProblemIsAnnouncedAfterOneRun(t *testing.T) {
+	l := formula(func(run) outcome { return fastIf(false, rule.Load) }).lab()
+	var runs []int
+	_, err := Find(t.Context(), l, reading(writes).load(t), func(*result.Result) { runs = append(runs, l.Runs) })
+	if err != nil || !slices.Equal(runs, []int{1}) {
+		t.Errorf("the problem was announced after %v runs (error: %v)", runs, err)
+	}
+}
+
+// Every option has a budget, and none is simulated twice.
+func TestRunsAreLimitedAndNotRepeated(t *testing.T) {
+	var mu sync.Mutex
+	unlimited, simulated := 0, map[string]int{}
+	simulate := func(ctx context.Context, s *scenario.Scenario, o experiment.Options) (*result.Result, error) {
+		mu.Lock() // also keeps the count of hits apart from that of other runs
+		defer mu.Unlock()
+		if o.MaxEvents == 0 && s.Strategies[0].Name != "baseline" && s.Strategies[0].Name != "short" &&
+			s.Seed < freshSeeds {
+			unlimited++
+		}
+		hits := o.Cache.Hits.Load()
+		r, err := experiment.Run(ctx, s, o)
+		if err == nil && o.Cache.Hits.Load() == hits {
+			simulated[experiment.Hash(s.Strategies[0].Settings, s.Seed)]++
+		}
+		return r, err
+	}
+	l := lab.New(lab.Options{Simulate: simulate})
+	s := reading(hotCounter + "client.retries = 1").load(t)
+	asked := &advisor{ctx: t.Context(), lab: l, scenario: s, budget: 1e5}
+	if _, err := asked.find(); err != nil {
+		t.Fatal(err)
+	}
+	for _, n := range simulated {
+		if n > 1 {
+			t.Errorf("a run was simulated %d times", n)
+		}
+	}
+	if unlimited > 0 || len(simulated) < 5 {
+		t.Errorf("%d of %d runs had no budget", unlimited, len(simulated))
+	}
+}
