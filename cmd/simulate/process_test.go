@@ -13,7 +13,9 @@ import (
 	"testing"
 
 	"hotslot/internal/run/experiment"
+	"hotslot/internal/run/lab"
 	"hotslot/internal/scenario"
+	"hotslot/internal/search/advice"
 )
 
 // These benchmarks run each iteration in a process of its own, so that its memory can be measured. They report the
@@ -26,6 +28,14 @@ import (
 func BenchmarkProduction(b *testing.B) {
 	for _, name := range []string{"hot-key", "failover", "reshard"} {
 		b.Run(name, func(b *testing.B) { measureProcess(b, "production-"+name) })
+	}
+}
+
+// BenchmarkProductionAdvice searches for the fixes of three problems whose runs are long or many.
+func BenchmarkProductionAdvice(b *testing.B) {
+	b.Setenv(childAdvises, "1")
+	for _, name := range []string{"crash", "storm", "migration"} {
+		b.Run(name, func(b *testing.B) { measureProcess(b, "advice-"+name) })
 	}
 }
 
@@ -54,6 +64,9 @@ type processCost struct{ seconds, megabytes float64 }
 
 // childScenario is the environment variable that makes the test binary call runChild with the file that it names.
 const childScenario = "HOTSLOT_BENCH_SCENARIO"
+
+// childAdvises is the environment variable that makes runChild search for advice.
+const childAdvises = "HOTSLOT_BENCH_ADVISE"
 
 // measureProcess runs a benchmark scenario with the given overrides, and reports and returns its lowest cost.
 func measureProcess(b *testing.B, name string, set ...string) processCost {
@@ -90,7 +103,12 @@ func runChild(file string, set []string) error {
 	if err != nil {
 		return err
 	}
-	if _, err := experiment.Run(context.Background(), s, experiment.Options{Jobs: 1}); err != nil {
+	if o := (experiment.Options{Jobs: 1}); os.Getenv(childAdvises) != "" {
+		_, err = advice.Find(context.Background(), lab.New(lab.Options{Options: o}), s, nil)
+	} else {
+		_, err = experiment.Run(context.Background(), s, o)
+	}
+	if err != nil {
 		return err
 	}
 	status, _ := os.ReadFile("/proc/self/status") // exists only on Linux
