@@ -137,7 +137,7 @@ var nodeRequirements = []requirement{
 var clientRequirements = []requirement{
 	{"client.", `read_from initial_slot_map on_moved max_redirects asking refresh_* check_replicas when_disconnected
 		close_stale_connections subscribe_to_sentinels reconnect_tick known_nodes_only seed_nodes forgets_seeds
-		known_addresses_only old_address_timeout notification_delay retry_same_node`,
+		known_addresses_only old_address_timeout notification_delay retry_same_node retries_limit_wait`,
 		"behind a proxy, which routes the commands. Use the [proxy] table instead",
 		func(u *usage) bool { return u.Proxy.Pods == 0 }},
 	{"client.", `stateless cpu_per_slot_map pool.connect_* pool.keep_* pool.initial_size pool.backoff*
@@ -175,7 +175,7 @@ var clientRequirements = []requirement{
 	{"client.", "refresh_synchronized", "without client.refresh_interval", func(u *usage) bool {
 		return u.Client.RefreshInterval > 0
 	}},
-	{"client.", "reconnect_tick", `without client.when_disconnected = "wait"`, func(u *usage) bool {
+	{"client.", "reconnect_tick retries_limit_wait", `without client.when_disconnected = "wait"`, func(u *usage) bool {
 		return u.Client.WhenDisconnected == client.Wait
 	}},
 	{"client.", "refresh_select", "without client.refresh_sources = 2 or more", func(u *usage) bool {

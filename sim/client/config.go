@@ -47,6 +47,7 @@ type Config struct {
 	RetryReadsOnly bool        `toml:"retry_reads_only" about:"retry reads but never writes"`
 
 	WhenDisconnected      WhenDisconnected `toml:"when_disconnected" advanced:"true" default:"connect" choices:"connect, random-node, wait" about:"what a command does if its node's connection is broken: reconnect, go to a random primary, or wait for retry_backoff"`
+	RetriesLimitWait      bool             `toml:"retries_limit_wait" advanced:"true" toml-proxy:"-" about:"waiting commands fail each time that retries + 1 more attempts to reconnect have failed"`
 	ReconnectTick         time.Duration    `toml:"reconnect_tick" advanced:"true" toml-proxy:"-" range:"0 or 10us to 1h" about:"if set, waiting clients reconnect in the background on a timer with this resolution, and replica reads avoid the node"`
 	CloseStaleConnections bool             `toml:"close_stale_connections" about:"after a slot map reload, close connections to removed or disconnected nodes; their commands fail with CONNECTION"`
 

@@ -84,6 +84,12 @@ func (c *Client) noteDisconnect(now sim.Time, process uint16, node sim.ActorID) 
 	return true
 }
 
+// stopsWaiting reports whether the latest failed attempt to connect to node fails the commands that waited for it. It
+// models maxRetriesPerRequest in closeHandler of ioredis, which counts per connection and not per command.
+func (c *Client) stopsWaiting(process uint16, node sim.ActorID) bool {
+	return c.cfg.RetriesLimitWait && int(c.links.down(process, node).attempts)%(c.cfg.Retries+1) == 0
+}
+
 // outageLength returns how long a process has been disconnected from node, as the delay of the CONNECTION trigger
 // counts it. With Config.ReconnectTick, that delay stands for a number of attempts, which take a tick each if they
 // are refused. Attempts that run into the connect timeout count no more.

@@ -141,10 +141,10 @@ func (c *Client) handleError(now sim.Time, k call, ref sim.Ref, m *wire.Message)
 		c.refresher.noteError(now, m.Process, m.Status, m.From, p.retries)
 	}
 	switch {
-	case reconnects:
+	case reconnects && !c.stopsWaiting(m.Process, m.From):
 		c.leavePipeline(now, k, m)
 		c.awaitReconnect(now, k, m.From, ref, m)
-	case c.retries.mayRetry(&k.op, p, m.Status):
+	case !reconnects && c.retries.mayRetry(&k.op, p, m.Status):
 		k.gen().recorder.RecordError(now, m.Status)
 		c.leavePipeline(now, k, m)
 		c.scheduleRetry(now, k, m.Part, m.Status, ref, m)

@@ -201,6 +201,7 @@ var features = []feature{
 		client.subscribe_to_sentinels = true | false
 		client.retry_same_node = true | false
 		client.retries = 0 | 3
+		client.retries_limit_wait = true | false
 		client.notification_delay = "0s" | "200ms"
 		client.blocking_commands = "extended" | "limited" | "unlimited"
 		client.blocking_margin = "0s" | "300ms"

@@ -155,3 +155,26 @@ block_timeout = "1s"`
 		}
 	}
 }
+
+// With a killed primary, real ioredis 6.0.0 failed none of 159 commands by default. It failed 8, 24 and 36 with
+// maxRetriesPerRequest set to 3, 1 and 0, and 44 with a backoff of at most 100 ms. Lettuce has no such limit.
+func TestClientsOfSentinelStopWaiting(t *testing.T) {
+	const text = `duration = "16s"
+cluster = { kind = "sentinel", replicas = 1, down_after = "5s" }
+client = { processes = 1, %s }
+event.e = { at = "2s", do = "kill", node = "primary 0" }
+workload.w = { kind = "keys", keys = "k:%%d", count = 100, rate = "10/s" }`
+	for client, wantErrors := range map[string]bool{
+		`library = "ioredis"`:                                 false,
+		`library = "ioredis", retries = 3`:                    true,
+		`library = "ioredis", retries = 1`:                    true,
+		`library = "ioredis", retries = 0`:                    true,
+		`library = "ioredis", retry_backoff_max = "100ms"`:    true,
+		`library = "lettuce", subscribe_to_sentinels = false`: false,
+	} {
+		rate := runSeeds(t, fmt.Sprintf(text, client), 1)[0].Errors.Rate
+		if (rate > 0) != wantErrors {
+			t.Errorf("%s: the error rate is %v", client, rate)
+		}
+	}
+}
