@@ -186,7 +186,8 @@ var clientRequirements = []requirement{
 		delays := u.Client.RetryDelays
 		return u.Client.Retries > 0 || u.hasSlots() && (delays.Has(wire.Moved) || delays.Has(wire.Ask))
 	}},
-	{"client.", "retry_on retry_reads_only retry_same_node batch_retries", "without client.retries = 1 or more",
+	{"client.", "retry_on retry_reads_only retry_reply_timeouts_only retry_same_node batch_retries",
+		"without client.retries = 1 or more",
 		func(u *usage) bool { return u.Client.Retries > 0 }},
 	{"client.", "retry_backoff* retry_jitter", "without client.retries = 1 or more",
 		func(u *usage) bool { return u.Client.Retries > 0 || u.Client.WhenDisconnected != client.Connect }},

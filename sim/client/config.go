@@ -46,6 +46,8 @@ type Config struct {
 	MaxAttempts    int         `toml:"max_attempts" range:"0 to 1000" about:"maximum attempts per command, counting both redirections and retries; 0 means no combined limit"`
 	RetryReadsOnly bool        `toml:"retry_reads_only" about:"retry reads but never writes"`
 
+	RetryReplyTimeoutsOnly bool `toml:"retry_reply_timeouts_only" advanced:"true" toml-proxy:"-" about:"do not retry the timeout of a blocking command, or of a command that waits for a new connection"`
+
 	WhenDisconnected      WhenDisconnected `toml:"when_disconnected" advanced:"true" default:"connect" choices:"connect, random-node, wait" about:"what a command does if its node's connection is broken: reconnect, go to a random primary, or wait for retry_backoff"`
 	RetriesLimitWait      bool             `toml:"retries_limit_wait" advanced:"true" toml-proxy:"-" about:"waiting commands fail each time that retries + 1 more attempts to reconnect have failed"`
 	ReconnectTick         time.Duration    `toml:"reconnect_tick" advanced:"true" toml-proxy:"-" range:"0 or 10us to 1h" about:"if set, waiting clients reconnect in the background on a timer with this resolution, and replica reads avoid the node"`

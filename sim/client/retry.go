@@ -140,11 +140,13 @@ func (c *Client) handleError(now sim.Time, k call, ref sim.Ref, m *wire.Message)
 	if !reconnects {
 		c.refresher.noteError(now, m.Process, m.Status, m.From, p.retries)
 	}
+	// The timeout of a command in flight goes to retryInFlight instead, so this one is that of a new connection.
+	isFinal := m.Status == wire.Timeout && c.cfg.RetryReplyTimeoutsOnly
 	switch {
 	case reconnects && !c.stopsWaiting(m.Process, m.From):
 		c.leavePipeline(now, k, m)
 		c.awaitReconnect(now, k, m.From, ref, m)
-	case !reconnects && c.retries.mayRetry(&k.op, p, m.Status):
+	case !reconnects && !isFinal && c.retries.mayRetry(&k.op, p, m.Status):
 		k.gen().recorder.RecordError(now, m.Status)
 		c.leavePipeline(now, k, m)
 		c.scheduleRetry(now, k, m.Part, m.Status, ref, m)
@@ -183,6 +185,9 @@ func (c *Client) dialFailed(now sim.Time, process uint16, node sim.ActorID, err 
 // retryInFlight retries all of k's unanswered commands after a timeout. If any of
 // them may not be retried, it does nothing and returns false.
 func (c *Client) retryInFlight(now sim.Time, k call) bool {
+	if c.cfg.RetryReplyTimeoutsOnly && k.gen().blocks(k.op.ID) {
+		return false
+	}
 	for i := range k.parts() {
 		if p := &k.parts()[i]; p.inFlight && !c.retries.mayRetry(&k.op, p, wire.Timeout) {
 			return false

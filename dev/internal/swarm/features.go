@@ -201,6 +201,7 @@ var features = []feature{
 		client.subscribe_to_sentinels = true | false
 		client.retry_same_node = true | false
 		client.retries = 0 | 3
+		client.retry_reply_timeouts_only = true | false
 		client.retries_limit_wait = true | false
 		client.notification_delay = "0s" | "200ms"
 		client.blocking_commands = "extended" | "limited" | "unlimited"

@@ -178,3 +178,16 @@ workload.w = { kind = "keys", keys = "k:%%d", count = 100, rate = "10/s" }`
 		}
 	}
 }
+
+// go-redis retries a timeout on an established connection, so a primary that stalls briefly runs a write twice.
+func TestClientsOfSentinelRepeatWrites(t *testing.T) {
+	const text = `duration = "5s"
+slo = ["counter.repeated == 0"]
+cluster = { kind = "sentinel", replicas = 1, down_after = "5s" }
+client = { library = "go-redis", processes = 2, timeout = "200ms" }
+event.e = { at = "2s", do = "freeze", node = "primary 0", for = "300ms" }
+workload.w = { kind = "counter", key = "k", rate = "50/s" }`
+	if s := runSeeds(t, text, 1)[0]; s.SLO.Verdict != result.Fail {
+		t.Error("no increment was repeated")
+	}
+}
