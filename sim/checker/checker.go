@@ -16,6 +16,7 @@ import (
 	"time"
 
 	"hotslot/sim"
+	"hotslot/sim/clientstats"
 	"hotslot/sim/deployment"
 	"hotslot/sim/node"
 	"hotslot/sim/replication"
@@ -39,6 +40,8 @@ type Checker struct {
 	Outage    Outages
 	LongCycle time.Duration             // the longest event loop cycle in progress, if it exceeds 50 ms
 	Stranded  [wire.MaxWorkloads]uint64 // by workload, the operations that wait for a failed node or link
+	// StaleConsumers is the period for which a consumer has been waiting for a primary that Sentinels have replaced.
+	StaleConsumers clientstats.Hangs
 
 	observers      []func(wire.Event)
 	queuedMessages int // messages still queued at the end of the run

@@ -146,6 +146,19 @@ func (p *consumerPool) startTimeout(now sim.Time, k call, cfg *Config) {
 	}
 }
 
+// OldestConsumerAwayFrom returns the start of the oldest unfinished operation of a consumer that is routed to a node
+// other than primary, or [sim.Never]. It ignores reads from replicas.
+func (c *Client) OldestConsumerAwayFrom(primary sim.ActorID) sim.Time {
+	oldest := sim.Never
+	isAway := func(p part) bool { return p.node != primary && !p.toReplica }
+	for k := range c.calls.live() {
+		if k.gen().consumers != nil && slices.ContainsFunc(k.parts(), isAway) {
+			oldest = min(oldest, k.start)
+		}
+	}
+	return oldest
+}
+
 // ConsumerUtilization returns the share of the measurement window that the consumers of
 // the workload with the given number spent processing jobs.
 func (c *Client) ConsumerUtilization(workload int) float64 {

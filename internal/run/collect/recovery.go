@@ -136,7 +136,8 @@ func (r *Run) onsets(faults []int) (all []sim.Time) {
 // is a fault, they begin no earlier than firstFault, which is otherwise [sim.Never].
 //
 // Hangs, and failures that a fault does not cause directly, count only if there were none before the fault,
-// as with a reconnection storm. Commands that block by design do not hang.
+// as with a reconnection storm. Commands that block by design hang only if the run ends while they wait for a
+// primary that Sentinels have replaced.
 func (r *Run) disruptions(firstFault sim.Time) (all []outage) {
 	for _, o := range r.cl.Outage.Each {
 		all = append(all, outage{from: o.From, to: o.To, since: o.From, unserved: true})
@@ -159,6 +160,9 @@ func (r *Run) disruptions(firstFault sim.Time) (all []outage) {
 		}
 	}
 	addHangs(r.cl.Buffered.Hangs)
+	for _, h := range r.cl.StaleConsumers { // The command may have blocked long before the fault.
+		all = append(all, outage{from: h.From, to: h.To, since: h.From})
+	}
 	for i, w := range r.clients.workloads {
 		if slices.ContainsFunc(w.Spec.Sent(), wire.Command.Blocks) {
 			continue

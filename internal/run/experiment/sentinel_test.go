@@ -28,8 +28,8 @@ type sentinelTrial struct {
 	}
 }
 
-// simulate repeats the trial for one of its clients, and ends the given time after the fault.
-func (trial *sentinelTrial) simulate(t *testing.T, client string, seconds float64, seeds int) []result.Strategy {
+// scenario returns the trial for one of its clients, without a workload. It ends the given time after the fault.
+func (trial *sentinelTrial) scenario(client string, seconds float64) string {
 	library, _, _ := strings.Cut(client, "/")
 	text := fmt.Sprintf(`duration = "%.1fs"
 warmup = "1s"
@@ -41,12 +41,24 @@ client.library = %q
 	if do := map[string]string{"SIGKILL": "kill", "SIGSTOP": "freeze"}[trial.Signal]; do != "" {
 		text += fmt.Sprintf("event.e = { at = \"2s\", do = %q, node = \"primary 0\" }\n", do)
 	}
+	return text
+}
+
+// simulate repeats the trial for one of its clients, and ends the given time after the fault.
+func (trial *sentinelTrial) simulate(t *testing.T, client string, seconds float64, seeds int) []result.Strategy {
+	text := trial.scenario(client, seconds)
 	rate := "10/s"
 	if !trial.Jobs {
 		rate = "0.0001/s"
 	}
 	return runSeeds(t, text+fmt.Sprintf(`workload.jobs = { kind = "queue", keys = "jobs", rate = %q, consumers = 1, `+
 		`processing_time = "1ms", block_timeout = "4s" }`, rate), seeds)
+}
+
+// simulateProducer repeats the trial for one of its clients, without the consumer.
+func (trial *sentinelTrial) simulateProducer(t *testing.T, client string, seeds int) []result.Strategy {
+	const producer = `workload.jobs = { kind = "keys", keys = "jobs", rate = "10/s", mix = { lpush = 1 } }`
+	return runSeeds(t, trial.scenario(client, float64(trial.Seconds))+producer, seeds)
 }
 
 func queueOf(s *result.Strategy) *result.Queue {
@@ -84,16 +96,21 @@ func TestClientsOfSentinel(t *testing.T) {
 			var recoveries, stalls, failures int
 			runs := trial.simulate(t, client, float64(trial.Seconds), seeds)
 			for _, s := range runs {
-				f, q := s.Accounting.Fault, queueOf(&s)
+				if q := queueOf(&s); !s.Accounting.Fault.Recovered || q.Depths[len(q.Depths)-1] > 20 {
+					stalls++
+				}
+			}
+			if producer.Recovered && !consumer.Recovered { // The consumer's outage would hide the producer's.
+				runs = trial.simulateProducer(t, client, seeds)
+			}
+			for _, s := range runs {
+				f := s.Accounting.Fault
 				times = append(times, f.RecoveryS)
 				if f.Recovered {
 					recoveries++
 				}
 				if f.Failed > 0 {
 					failures++
-				}
-				if !f.Recovered || q.Depths[len(q.Depths)-1] > 20 {
-					stalls++
 				}
 			}
 			slices.Sort(times)
@@ -189,5 +206,28 @@ event.e = { at = "2s", do = "freeze", node = "primary 0", for = "300ms" }
 workload.w = { kind = "counter", key = "k", rate = "50/s" }`
 	if s := runSeeds(t, text, 1)[0]; s.SLO.Verdict != result.Fail {
 		t.Error("no increment was repeated")
+	}
+}
+
+// A consumer of Jedis has no timeout, so it stays on a former primary unless that closes the connection.
+func TestClientsOfSentinelLeaveConsumersBehind(t *testing.T) {
+	const text = `duration = "30s"
+cluster = { kind = "sentinel", replicas = 1, down_after = "5s" }
+client = { library = %q, processes = 1 }
+event.e = { at = "2s", do = %q, node = "primary 0" }
+workload.jobs = { kind = "queue", keys = "jobs", rate = "10/s", consumers = 2, processing_time = "1ms" }`
+	for _, test := range []struct {
+		library, fault string
+		want           bool
+	}{
+		{"jedis", "crash-host", false},
+		{"jedis", "freeze", false},
+		{"jedis", "kill", true},
+		{"go-redis", "freeze", true},
+	} {
+		s := runSeeds(t, fmt.Sprintf(text, test.library, test.fault), 1)[0]
+		if got := s.Accounting.Fault.Recovered; got != test.want {
+			t.Errorf("%s, %s: recovered = %v, want %v", test.library, test.fault, got, test.want)
+		}
 	}
 }
