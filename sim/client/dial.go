@@ -147,7 +147,7 @@ func (ps *connPools) attemptDial(at sim.Time, i uint32) {
 	}
 	d := &ps.dialer.dials.All[i]
 	d.serial, d.id = ps.dialer.nextSerial(), ps.dialer.nextAttemptID(d.process, d.node)
-	timeoutAt := at.Add(ps.cfg.dialTimeout())
+	timeoutAt := at.Add(ps.attemptTimeout(d))
 	ref, m := ps.sched.New()
 	*m = wire.Message{ID: d.id, Command: wire.HELLO, FirstSent: at, Start: timeoutAt,
 		Process: d.process, Next: ref, Handle: i, Arg: d.serial}
@@ -156,6 +156,16 @@ func (ps *connPools) attemptDial(at sim.Time, i uint32) {
 	if cfg := &ps.cfg.Pool; d.claimed && cfg.KeepOnTimeout && cfg.WaitTimeout > 0 {
 		ps.setDialTimer(at.Add(cfg.WaitTimeout), i, dialWaitOver)
 	}
+}
+
+// attemptTimeout returns how long an attempt of d may take. If the host answers the SYN, that leaves only the
+// handshake. A client that does not retry its timeout, such as go-redis, waits for it as it does for any reply.
+func (ps *connPools) attemptTimeout(d *dial) time.Duration {
+	limit := ps.cfg.dialTimeout()
+	if ps.cfg.RetryReplyTimeoutsOnly && ps.cfg.Timeout > 0 && ps.net.AnswersSyn(d.process, d.node) {
+		return min(limit, ps.cfg.Timeout)
+	}
+	return limit
 }
 
 // sendSyn sends m for the current attempt of d. If the node has lost its address since d began, the attempt is left to

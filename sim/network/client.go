@@ -117,11 +117,16 @@ func (n *Network) SetDialer(d Dialer) { n.endpoints.dialer = d }
 func (n *Network) Dial(depart sim.Time, node sim.ActorID, ref sim.Ref, m *wire.Message) {
 	m.Kind, m.From, m.To, m.Sent = wire.MsgDial, n.endpoints.client, ownerOf(node), -1
 	from, to := n.Hosts.requester(m), host(node)
-	if n.faults.blocks(from, to, false) || n.faults.blocks(to, from, false) {
+	if n.faults.separates(from, to) {
 		n.RetryDial(depart, ref, m)
 		return
 	}
 	n.sched.Post(depart.Add(n.oneWay(m, forward, from, to)), node, ref)
+}
+
+// AnswersSyn reports whether the host of a node is up, and can exchange packets with a client process.
+func (n *Network) AnswersSyn(process uint16, node sim.ActorID) bool {
+	return !n.faults.separates(n.Hosts.requester(&wire.Message{Process: process}), host(node))
 }
 
 // RetryDial handles a MsgDial that the node's host did not answer. It returns the

@@ -110,6 +110,9 @@ func (f *activeFault) affects(from, to host, bus bool) bool {
 // isDown reports whether h is the host of a node and has crashed.
 func (s *faultSet) isDown(h host) bool { return int(h) < len(s.crashed) && s.crashed[h] }
 
+// separates reports whether the clients' packets between two hosts are blocked in either direction.
+func (s *faultSet) separates(a, b host) bool { return s.blocks(a, b, false) || s.blocks(b, a, false) }
+
 // blocks reports whether a partition or a crashed host stops all packets between two hosts.
 func (s *faultSet) blocks(from, to host, bus bool) bool {
 	if s.isDown(from) || s.isDown(to) {
