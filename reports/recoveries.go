@@ -80,7 +80,8 @@ func describeMissingRecoveries(s *result.StrategyChanges) (descriptions []string
 		if !r.NeitherRecovers() {
 			continue
 		}
-		cause := "every slot is served, but requests still fail or wait (see client.timeout and refresh_interval)"
+		cause := "every slot is served, but requests still fail or wait " +
+			"(see client.timeout, refresh_interval and blocking_commands)"
 		if r.After.Unserved {
 			cause = "slots stay unserved (see cluster.replicas, zones and node_timeout)"
 		}
