@@ -19,7 +19,7 @@ func Branch(b *result.Branch) *doc.Document {
 	if b.Base != "" {
 		d.Subtitle = strings.TrimPrefix(fmt.Sprintf("%s · base %.10s", d.Subtitle, b.Base), " · ")
 	}
-	if b.BaseIsHead {
+	if b.BaseIsHead && b.Scenarios[0].Unchanged { // Otherwise the verdict is about an uncommitted change.
 		d.Add(doc.Block{Lines: []doc.Line{line("NOTE", "the base is HEAD itself, so only uncommitted changes are "+
 			"compared. To judge a commit that is already merged by its SLO, use --base none.")}})
 	}
