@@ -80,8 +80,8 @@ func (p *pass) isAtSite(f *finding, c result.Condition) bool {
 	return (f.Weight > 0 || f.Severity >= result.Minor) && !slices.ContainsFunc(kinds, differs)
 }
 
-// reportMeasured reports each miss on the given metrics, unless the running rule has a finding about its site.
-// The metrics must measure nothing but the rule's problem, which the clause describes.
+// reportMeasured adds a finding for each missed limit on the given metrics, unless the running rule already has one
+// where the miss was measured. The metrics must measure only the rule's problem, which clause describes.
 func (p *pass) reportMeasured(clause string, metrics ...metric.ID) (all []*finding) {
 	for _, c := range p.missedOn(metrics...) {
 		if slices.ContainsFunc(p.found, func(f *finding) bool { return f.rule == p.rule && p.isAtSite(f, c) }) {

@@ -110,7 +110,7 @@ func (b *Baseline) key(s *result.Strategy) key {
 	return slices.Concat(outcome, b.Price(s).key(), key{{result.ByMargin, b.margin(s)}, latencyTerm(s)})
 }
 
-// latencyTerm decides between strategies that are equally far from their limits. Its steps are factors of 4.
+// latencyTerm breaks a tie in margin by P99 latency, rounded down to a power of 4 so that noise rarely decides.
 func latencyTerm(s *result.Strategy) term {
 	steps := math.Inf(1)
 	if s.HasLatency() {

@@ -250,7 +250,7 @@ func (a *advisor) compareRecoveries(c *Candidate, runs *result.Retest) (failure 
 		return "", err
 	}
 	var slower string
-	// The last loss is that of a host, which is the one that most engineers think of.
+	// Start with the host crash, which comes last, so that a caveat quotes the most familiar failure.
 	for _, change := range slices.Backward(changes) {
 		if change.Loss == result.HostLoss {
 			runs.Crash = &result.Crash{Recovered: change.After.Recovered, RecoveryS: change.After.Seconds}

@@ -129,7 +129,7 @@ func (a *advisor) removeParts() error {
 	return err
 }
 
-// isAboutResources reports whether d is about a resource of the servers, which the workloads compete for.
+// isAboutResources reports whether d concerns a server resource that workloads share, such as CPU or memory.
 func isAboutResources(d *result.Diagnostic) bool {
 	return d.Area != result.Topology && d.Area != result.Clients
 }

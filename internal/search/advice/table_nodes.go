@@ -199,7 +199,7 @@ var memoryMitigations = []mitigation{{
 	},
 }}
 
-// containerShare is the share of a container's memory that a mitigation plans to use.
+// containerShare is the fraction of a container's memory limit that mitigations size the process for.
 const containerShare = 0.9
 
 // keyOverhead is the approximate memory used by a key or an element besides its value, in

@@ -119,7 +119,7 @@ func needsFailureTest(s *result.StrategyChanges) bool {
 	return len(s.Causes) > 0 && !s.OnlyTraffic && !s.After.NoOperations()
 }
 
-// hasHarmfulTraffic reports whether the traffic of s fails in a way that a run shows.
+// hasHarmfulTraffic reports whether s has a failing traffic change, such as a new SCAN, whose harm is simulated.
 func hasHarmfulTraffic(s result.StrategyChanges) bool {
 	return slices.ContainsFunc(s.Traffic, failsInRun)
 }
