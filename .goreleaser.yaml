@@ -14,6 +14,7 @@ builds:
     env: [CGO_ENABLED=0]
     goos: [linux, darwin, windows]
     goarch: [amd64, arm64]
+    tags: [release]
     flags: [-trimpath, '-pgo={{ envOrDefault "PGO" "cmd/simulate/release.pgo" }}']
     ldflags:
       - -s -w -X {{ .ModulePath }}/internal/run/experiment.release=v{{ .Version }}

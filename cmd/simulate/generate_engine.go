@@ -1,7 +1,7 @@
 //go:build ignore
 
 // This program builds the browser engine and saves it in the given file. "go generate ./cmd/simulate" saves it
-// where the next build of simulate will embed it.
+// where a build of simulate with the tag "release" embeds it.
 package main
 
 import (

@@ -12,13 +12,11 @@ package main
 import (
 	"os"
 
-	_ "hotslot" // provides the engine's source code
 	"hotslot/internal/cli"
-	"hotslot/internal/engine/enginesource"
 )
 
-//go:generate go run generate_engine.go ../../internal/engine/enginebuild/prebuilt/engine.zip
+//go:generate go run generate_engine.go engine.zip
 
 func main() {
-	os.Exit(cli.Execute(enginesource.Provider.EngineSource()))
+	os.Exit(cli.Execute(engine))
 }

@@ -3,6 +3,7 @@
 package e2e
 
 import (
+	"bytes"
 	"crypto/ecdsa"
 	"crypto/elliptic"
 	"crypto/rand"
@@ -79,6 +80,16 @@ func TestReleaseIsSelfContained(t *testing.T) {
 		if size := info.Size(); size < 1_000_000 || size > maxPageSize {
 			t.Errorf("%s has %d bytes, want the engine and at most %d", page, size, maxPageSize)
 		}
+	}
+}
+
+func TestReleaseHasNoSourceCode(t *testing.T) {
+	binary, err := os.ReadFile(releaseBinary(t))
+	if err != nil {
+		t.Fatal(err)
+	}
+	if bytes.Contains(binary, []byte("\npackage gossip\n")) {
+		t.Error("the binary contains the simulator's source code")
 	}
 }
 

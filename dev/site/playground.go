@@ -40,7 +40,8 @@ func (s site) addPlayground(scratch string) error {
 	}
 	script, scriptErr := os.ReadFile(filepath.Join(scratch, "playground.js"))
 	style, styleErr := os.ReadFile(filepath.Join(scratch, "playground.css"))
-	engine, err := enginebuild.Load(context.Background(), enginesource.Provider.EngineSource(), os.Stderr)
+	embedded := enginebuild.Embedded{Source: enginesource.Provider.EngineSource()}
+	engine, err := embedded.Load(context.Background(), os.Stderr)
 	if err := errors.Join(scriptErr, styleErr, err); err != nil {
 		return err
 	}

@@ -82,7 +82,7 @@ func (b *batch) run(ctx context.Context) error {
 
 // loadEngine returns the simulator for HTML reports, or nil if they are to be static.
 func (b *batch) loadEngine(ctx context.Context) *page.Engine {
-	wanted := b.flags.interactive || !b.flags.static && b.EngineIsPrebuilt != nil && b.EngineIsPrebuilt()
+	wanted := b.flags.interactive || !b.flags.static && b.EngineIsPrebuilt
 	if !wanted || b.Engine == nil {
 		return nil
 	}

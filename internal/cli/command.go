@@ -39,8 +39,8 @@ type Main struct {
 	// to notes if preparing it takes a while. If Engine is nil, reports are static.
 	Engine func(ctx context.Context, notes io.Writer) (*page.Engine, error)
 	// EngineIsPrebuilt reports whether Engine has nothing to compile. Otherwise run calls Engine only
-	// on request. It may be nil.
-	EngineIsPrebuilt func() bool
+	// on request.
+	EngineIsPrebuilt bool
 
 	// Run filters Stderr, because messages quote file names and other outside
 	// text. Progress bars need control characters, so they write to terminal,

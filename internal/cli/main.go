@@ -8,8 +8,6 @@ package cli
 
 import (
 	"context"
-	"io"
-	"io/fs"
 	"os"
 
 	"golang.org/x/term"
@@ -18,14 +16,12 @@ import (
 	"hotslot/internal/run/experiment"
 	"hotslot/internal/system/outdir"
 	"hotslot/internal/system/proclimit"
-	"hotslot/reports/page"
 	"hotslot/reports/plots"
 )
 
 // Execute runs the command with the arguments and standard streams of the
-// process and returns its exit status. The simulator in HTML reports is built
-// from engineSource; see package enginebuild.
-func Execute(engineSource fs.FS) int {
+// process and returns its exit status. Interactive HTML reports include engine.
+func Execute(engine enginebuild.Embedded) int {
 	proclimit.TuneRuntime()
 	m := Main{
 		Stdin:            os.Stdin,
@@ -38,10 +34,8 @@ func Execute(engineSource fs.FS) int {
 		RenderCharts:     plots.Render,
 		CatchInterrupt:   handleSignals().catchInterrupt,
 		IgnoreBrokenPipe: ignoreBrokenPipe,
-		EngineIsPrebuilt: func() bool { return enginebuild.IsPrebuilt(engineSource) },
-		Engine: func(ctx context.Context, notes io.Writer) (*page.Engine, error) {
-			return enginebuild.Load(ctx, engineSource, notes)
-		},
+		EngineIsPrebuilt: engine.IsPrebuilt(),
+		Engine:           engine.Load,
 	}
 	defer outdir.Shutdown()
 	return m.Run(context.Background(), os.Args[1:])

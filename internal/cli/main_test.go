@@ -19,6 +19,7 @@ import (
 	"github.com/rogpeppe/go-internal/testscript"
 
 	_ "hotslot" // provides the engine's source code
+	"hotslot/internal/engine/enginebuild"
 	"hotslot/internal/engine/enginesource"
 	"hotslot/internal/run/experiment"
 	"hotslot/internal/testutil/tier"
@@ -100,9 +101,10 @@ func contains(t *testing.T, what, text string, wanted ...string) {
 const asProcess = "SIMULATE_PROCESS"
 
 func TestMain(m *testing.M) {
+	engine := enginebuild.Embedded{Source: enginesource.Provider.EngineSource()}
 	switch os.Getenv(asProcess) {
 	case "main":
-		os.Exit(Execute(enginesource.Provider.EngineSource()))
+		os.Exit(Execute(engine))
 	case "stubborn": // keeps running after the first signal
 		ctx := handleSignals().catchInterrupt(context.Background())
 		fmt.Println("ready")
@@ -111,7 +113,7 @@ func TestMain(m *testing.M) {
 		select {}
 	}
 	testscript.Main(suite{m}, map[string]func(){
-		"simulate": func() { os.Exit(Execute(enginesource.Provider.EngineSource())) },
+		"simulate": func() { os.Exit(Execute(engine)) },
 	})
 }
 

@@ -383,7 +383,7 @@ func TestHTML(t *testing.T) {
 		t.Errorf("two scenarios: %+v", got)
 	}
 	m := newMain()
-	m.EngineIsPrebuilt = func() bool { return true }
+	m.EngineIsPrebuilt = true
 	m.Engine = func(context.Context, io.Writer) (*page.Engine, error) {
 		return &page.Engine{Module: []byte("module"), Loader: "loader"}, nil
 	}

@@ -2,10 +2,10 @@
 // reports include (see internal/engine).
 //
 // An engine must match the program that writes the report, or the report and
-// its what-if controls would disagree. It is therefore built only from the
-// source code embedded in that program, and is labeled with a hash of that
-// source. Release binaries embed a prebuilt engine. Other binaries build one
-// with the Go toolchain on first use and cache it.
+// its what-if controls would disagree. A release therefore embeds an engine that
+// was built together with it. Any other program embeds its own source code, from
+// which it builds an engine with the Go toolchain on first use. That engine is
+// cached under a hash of the source.
 package enginebuild
 
 import (
@@ -14,7 +14,6 @@ import (
 	"compress/gzip"
 	"context"
 	"crypto/sha256"
-	"embed"
 	"encoding/hex"
 	"errors"
 	"fmt"
@@ -30,14 +29,6 @@ import (
 	"hotslot/internal/system/subprocess"
 	"hotslot/reports/page"
 )
-
-// prebuilt contains prebuiltArchive if "go generate ./cmd/simulate" ran before
-// the build.
-//
-//go:embed prebuilt
-var prebuilt embed.FS
-
-const prebuiltArchive = "prebuilt/engine.zip"
 
 // An engine is stored as a zip archive of these two files. The archive's comment
 // is the source hash, and its checksums detect corruption.
@@ -65,44 +56,39 @@ var buildFlags = []string{
 // ErrNoToolchain is returned if the engine must be built but Go is not installed.
 var ErrNoToolchain = errors.New("building it requires Go, which is not in PATH. Install it from https://go.dev/dl")
 
-// IsPrebuilt reports whether the program includes the engine for source, as a release does.
-func IsPrebuilt(source fs.FS) bool {
-	archive, err := prebuilt.ReadFile(prebuiltArchive)
-	if err != nil {
-		return false
-	}
-	hash, err := hashSource(source)
-	if err == nil {
-		_, err = unpack(archive, hash)
-	}
-	return err == nil
+// Embedded is the form in which a program includes its engine. Exactly one field is set.
+type Embedded struct {
+	Archive []byte // a result of [Build]
+	Source  fs.FS  // source code, laid out like the root of this module
 }
 
-// Load returns the engine for source. It uses the prebuilt engine or one from
-// the user's cache directory if either matches. Otherwise it builds the engine,
+// IsPrebuilt reports whether the engine is already compiled, as in a release.
+func (e Embedded) IsPrebuilt() bool { return e.Archive != nil }
+
+// Load returns the engine. Unless it is prebuilt or in the user's cache directory, Load builds it,
 // after writing a note about the delay to notes.
-func Load(ctx context.Context, source fs.FS, notes io.Writer) (*page.Engine, error) {
-	archive, _ := prebuilt.ReadFile(prebuiltArchive) // present only in releases
+func (e Embedded) Load(ctx context.Context, notes io.Writer) (*page.Engine, error) {
+	if e.IsPrebuilt() {
+		engine, _, err := unpack(e.Archive)
+		return engine, err
+	}
 	var cacheDir string
 	if dir, err := os.UserCacheDir(); err == nil {
 		cacheDir = filepath.Join(dir, "hotslot", "engines")
 	}
-	return load(ctx, source, archive, cacheDir, notes)
+	return load(ctx, e.Source, cacheDir, notes)
 }
 
-// load implements Load. If cacheDir is empty, nothing is cached.
-func load(ctx context.Context, source fs.FS, prebuilt []byte, cacheDir string, notes io.Writer) (*page.Engine, error) {
+// load returns the engine for source. If cacheDir is empty, nothing is cached.
+func load(ctx context.Context, source fs.FS, cacheDir string, notes io.Writer) (*page.Engine, error) {
 	hash, err := hashSource(source)
 	if err != nil {
 		return nil, err
 	}
-	if engine, err := unpack(prebuilt, hash); err == nil {
-		return engine, nil
-	}
 	cacheFile := filepath.Join(cacheDir, hash+".zip")
 	if cacheDir != "" {
 		cached, _ := os.ReadFile(cacheFile) // a missing entry fails to unpack, like a corrupt one
-		if engine, err := unpack(cached, hash); err == nil {
+		if engine, builtFrom, err := unpack(cached); err == nil && builtFrom == hash {
 			return engine, nil
 		}
 	}
@@ -121,7 +107,8 @@ func load(ctx context.Context, source fs.FS, prebuilt []byte, cacheDir string, n
 			fmt.Fprintln(notes, "The interactive simulator could not be cached:", err)
 		}
 	}
-	return unpack(archive, hash)
+	engine, _, err := unpack(archive)
+	return engine, err
 }
 
 // pruneCache deletes expired engines. Errors are ignored, since a leftover file
@@ -232,20 +219,16 @@ func pack(module, loader []byte, hash string) ([]byte, error) {
 	return archive.Bytes(), err
 }
 
-// unpack returns the engine in an archive. It returns an error if the archive is
-// corrupt or was not built from the source with the given hash.
-func unpack(archive []byte, hash string) (*page.Engine, error) {
+// unpack returns the engine in an archive, and the hash of its source. It returns an error if the archive is corrupt.
+func unpack(archive []byte) (engine *page.Engine, hash string, err error) {
 	zr, err := zip.NewReader(bytes.NewReader(archive), int64(len(archive)))
 	if err != nil {
-		return nil, err
-	}
-	if zr.Comment != hash {
-		return nil, errors.New("the engine was built from different source code")
+		return nil, "", err
 	}
 	module, moduleErr := fs.ReadFile(zr, moduleFile)
 	loader, loaderErr := fs.ReadFile(zr, loaderFile)
 	if err := errors.Join(moduleErr, loaderErr); err != nil {
-		return nil, err
+		return nil, "", err
 	}
-	return &page.Engine{Module: module, Loader: string(loader)}, nil
+	return &page.Engine{Module: module, Loader: string(loader)}, zr.Comment, nil
 }

@@ -54,27 +54,33 @@ func TestLoadWithoutGo(t *testing.T) {
 	corrupt[60] ^= 1 // inside the module
 
 	for _, test := range []struct {
-		name             string
-		prebuilt, cached []byte
-		wantErr          error
+		name    string
+		cached  []byte
+		wantErr error
 	}{
-		{"prebuilt", matching, nil, nil},
-		{"cached", nil, matching, nil},
-		{"outdated prebuilt, but cached", outdated, matching, nil},
-		{"neither", nil, nil, ErrNoToolchain},
-		{"outdated prebuilt", outdated, nil, ErrNoToolchain},
-		{"outdated cache entry", nil, outdated, ErrNoToolchain},
-		{"corrupt cache entry", nil, corrupt, ErrNoToolchain},
-		{"truncated cache entry", nil, matching[:len(matching)/2], ErrNoToolchain},
+		{"cached", matching, nil},
+		{"not cached", nil, ErrNoToolchain},
+		{"outdated cache entry", outdated, ErrNoToolchain},
+		{"corrupt cache entry", corrupt, ErrNoToolchain},
+		{"truncated cache entry", matching[:len(matching)/2], ErrNoToolchain},
 	} {
 		dir := t.TempDir()
 		if test.cached != nil {
 			writeFile(t, filepath.Join(dir, hash+".zip"), test.cached)
 		}
-		engine, err := load(t.Context(), source, test.prebuilt, dir, io.Discard)
+		engine, err := load(t.Context(), source, dir, io.Discard)
 		if !errors.Is(err, test.wantErr) || err == nil && engine.Loader != "loader" {
 			t.Errorf("%s: load() = %v, %v; want error %v", test.name, engine, err, test.wantErr)
 		}
+	}
+}
+
+func TestPrebuiltNeedsNeitherGoNorSource(t *testing.T) {
+	t.Setenv("PATH", "")
+	archive, _ := archiveFor(t, sourceWith("current"))
+	engine, err := Embedded{Archive: archive}.Load(t.Context(), io.Discard)
+	if err != nil || engine.Loader != "loader" {
+		t.Errorf("Load() = %v, %v", engine, err)
 	}
 }
 
@@ -110,13 +116,13 @@ func TestBuild(t *testing.T) {
 	writeFile(t, "go.mod", goMod)
 	writeFile(t, "internal/engine/main.go", []byte("does not compile"))
 	cacheDir := t.TempDir()
-	engine, err := load(t.Context(), enginesource.Provider.EngineSource(), nil, cacheDir, io.Discard)
+	engine, err := load(t.Context(), enginesource.Provider.EngineSource(), cacheDir, io.Discard)
 	if err != nil {
 		t.Fatal(err)
 	}
 
 	t.Setenv("PATH", "")
-	cached, err := load(t.Context(), enginesource.Provider.EngineSource(), nil, cacheDir, io.Discard)
+	cached, err := load(t.Context(), enginesource.Provider.EngineSource(), cacheDir, io.Discard)
 	if err != nil || !bytes.Equal(cached.Module, engine.Module) {
 		t.Errorf("the second load did not use the cache (error: %v)", err)
 	}
