@@ -68,16 +68,21 @@ jobs:
   # A branch rule can require this one job, whatever the steps are.
   checks:
     if: always() # A skipped job would count as a success.
-    needs: step
+    needs: [step, quick]
     runs-on: ubuntu-latest
     timeout-minutes: 5
     steps:
       - run: test '${{ needs.step.result }}' = success
+      - run: test '${{ needs.quick.result }}' = success
 
-  cross-build:
-    if: github.event_name != 'schedule'
-    runs-on: ubuntu-latest
-    timeout-minutes: 15
+  # The README's two commands, on the systems that .ci/run does not support.
+  quick:
+    strategy:
+      fail-fast: false
+      matrix:
+        os: [macos-latest, windows-latest]
+    runs-on: ${{ matrix.os }}
+    timeout-minutes: 40
     steps:
       - uses: actions/checkout@v4
         with:
@@ -85,7 +90,8 @@ jobs:
       - uses: actions/setup-go@v6
         with:
           go-version: stable
-      - run: make cross-build
+      - run: go run ./cmd/simulate run scenarios/hot-counter.toml --out out
+      - run: go test ./...
 
   govulncheck:
     runs-on: ubuntu-latest
