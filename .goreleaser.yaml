@@ -1,4 +1,4 @@
-# Release builds. "make snapshot" builds for this machine without publishing.
+# Release builds. "make dist" builds for all platforms, and "make snapshot" for this machine. Neither publishes.
 version: 2
 project_name: hotslot
 
@@ -30,6 +30,7 @@ archives:
     files: [LICENSE, README.md, CHANGELOG.md, completions/*]
 
 checksum:
+  name_template: checksums.txt
   extra_files: [glob: dist/*.image.tar]
 
 release:

@@ -18,7 +18,7 @@ FUZZTIME ?= 5m
 # The profile for optimized builds, or "off". It is not named default.pgo, which would slow down every first build.
 export PGO ?= cmd/simulate/release.pgo
 
-.PHONY: help build build-pgo test test-slow test-full race fmt lint cross-check cross-build vulncheck generate scenarios site site-test validate conform swarm scoreboard realbench advice-check import-check release-check java-check client-check review-check review-accuracy determinism page-test fuzz bench pgo snapshot slurm-check e2e module-path
+.PHONY: help build build-pgo test test-slow test-full race fmt lint cross-check cross-build vulncheck generate scenarios site site-test validate conform swarm scoreboard realbench advice-check import-check release-check java-check client-check review-check review-accuracy determinism page-test fuzz bench pgo dist snapshot slurm-check e2e module-path
 
 help: ## List the targets
 	@sed -nE 's/^([a-z0-9-]+):.*## /\1\t/p' Makefile | expand -t 17
@@ -77,7 +77,7 @@ site: build bin/zensical ## Build the web site in out/site (needs Python 3.11 an
 	rm -rf out/site
 	cd dev/site/search && npm ci --no-audit --no-fund --ignore-scripts
 	cd reports/page && npm ci --no-audit --no-fund
-	$(call dev,site) -zensical bin/zensical/bin/zensical -out out/site $(EXAMPLES)
+	$(call dev,site) -zensical bin/zensical/bin/zensical -release "$(RELEASE)" -out out/site $(EXAMPLES)
 
 bin/zensical: dev/site/requirements.txt
 	python3 -m venv --clear $@
@@ -142,6 +142,9 @@ bench: ## Run the simulator's benchmarks
 
 pgo: ## Record a new profile for profile-guided optimization
 	.ci/update-pgo
+
+dist: ## Build the tagged release for all platforms in dist (needs Linux and buildah); make site RELEASE=dist offers it
+	$(GORELEASER) release --clean --skip=publish
 
 snapshot: ## Build the release archive and the container image for this machine in dist (needs buildah on Linux)
 	sed -e "s/goos: \[.*/goos: [$$(go env GOOS)]/" -e "s/goarch: \[.*/goarch: [$$(go env GOARCH)]/" .goreleaser.yaml | \

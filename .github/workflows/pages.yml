@@ -1,9 +1,10 @@
-# Publishes the output of "make site". In the repository's settings, the source of Pages must be GitHub Actions.
+# Publishes the site of each release, with its binaries. A manual run on a branch publishes a site without them.
+# docs/design/recipes.md lists the settings that the repository needs.
 name: Pages
 
 on:
   push:
-    branches: [main]
+    tags: ["v*"]
   workflow_dispatch:
 
 permissions: {}
@@ -15,16 +16,19 @@ concurrency:
 jobs:
   build:
     runs-on: ubuntu-latest
-    timeout-minutes: 20
+    timeout-minutes: 60
     permissions:
       contents: read
     steps:
       - uses: actions/checkout@v4
         with:
+          fetch-depth: 0 # GoReleaser reads the tags.
           persist-credentials: false
       - uses: actions/setup-go@v6
         with:
           go-version: stable
+      - if: github.ref_type == 'tag'
+        run: make dist && echo RELEASE=dist >>"$GITHUB_ENV"
       - run: make site
       - uses: actions/upload-pages-artifact@v4
         with:

@@ -1,7 +1,7 @@
 // Site builds the project's web site: a front page, the documentation, the playground, the lessons and an
 // interactive report of each example.
 //
-//	site [-simulate PROGRAM] [-zensical PROGRAM] [-out DIR] [EXAMPLE...]
+//	site [-simulate PROGRAM] [-zensical PROGRAM] [-release DIR] [-out DIR] [EXAMPLE...]
 //
 // Run it in the root of the repository, as "make site" does. Without arguments, it includes the reports of all
 // examples. It only collects files: Zensical renders the Markdown and starts the search index, and the simulate
@@ -17,6 +17,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"regexp"
+	"strings"
 
 	"github.com/BurntSushi/toml"
 
@@ -26,6 +27,7 @@ import (
 var (
 	simulate = flag.String("simulate", "./simulate", "run this `program` for the lessons and the reports")
 	zensical = flag.String("zensical", "zensical", "run this `program` to render the site")
+	release  = flag.String("release", "", "offer the release that GoReleaser has built in this `directory`")
 	out      = flag.String("out", "out/site", "write the site to this `directory`, which must not exist")
 )
 
@@ -70,8 +72,7 @@ func build(examples []string) error {
 	if err := s.addSearchWorker(); err != nil {
 		return err
 	}
-	s["hotslot.tar.gz"], err = run("git", "archive", "--format=tar.gz", "--prefix=hotslot/", "HEAD")
-	if err != nil {
+	if err := s.addArchives(); err != nil {
 		return err
 	}
 
@@ -89,6 +90,22 @@ func build(examples []string) error {
 		return err
 	}
 	return os.Remove(filepath.Join(*out, "404.html")) // It works only at the root of a server.
+}
+
+// addArchives adds the source code of HEAD, and the release if there is one.
+func (s site) addArchives() (err error) {
+	s["hotslot.tar.gz"], err = run("git", "archive", "--format=tar.gz", "--prefix=hotslot/", "HEAD")
+	if err != nil || *release == "" {
+		return err
+	}
+	commit, err := run("git", "rev-parse", "HEAD")
+	if err != nil {
+		return err
+	}
+	if err := s.addDownloads(os.DirFS(*release), strings.TrimSpace(commit)); err != nil {
+		return fmt.Errorf("the release in %s: %w", *release, err)
+	}
+	return nil
 }
 
 // writeProject writes a Zensical project to dir.
