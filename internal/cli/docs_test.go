@@ -293,6 +293,13 @@ func TestCommandChoicesInReadme(t *testing.T) {
 	}
 }
 
+func TestReadmeQuotesTheTrustPage(t *testing.T) {
+	pages := guides(t)
+	_, body, _ := strings.Cut(pages["../../docs/design/trust.md"], "\n")
+	opening, _, _ := strings.Cut(body, "\n## ")
+	contains(t, "README.md", pages["../../README.md"], strings.ReplaceAll(opening, "](../", "](docs/"))
+}
+
 func TestEverySecurityPromiseHasATest(t *testing.T) {
 	t.Parallel()
 	var tests strings.Builder

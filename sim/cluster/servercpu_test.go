@@ -20,7 +20,6 @@ import (
 const (
 	resultsPage = "../cost/README.md"
 	trustPage   = "../../docs/design/trust.md"
-	readme      = "../../README.md"
 )
 
 // A benchmarkRow is one redis-benchmark measurement of redis-server 7.0.15.
@@ -157,7 +156,7 @@ func (m benchmarkRow) group() cpuGroup {
 func TestServerCPU(t *testing.T) {
 	tier.Slow(t)
 	summaries := map[cpuGroup]*errorSummary{fittedRows: {}, fewConnections: {}, manyConnections: {}, largeValues: {}}
-	var heldOut, all errorSummary
+	var heldOut errorSummary
 	for _, m := range readBenchmarkRows(t) {
 		simulated := m.cpuPerCommand(t)
 		relative := relativeError(simulated, m.minCPU, m.maxCPU)
@@ -169,7 +168,6 @@ func TestServerCPU(t *testing.T) {
 			t.Errorf("%s; want %+.0f%% to %+.0f%%", row, 100*group.lowest, 100*group.highest)
 		}
 		summaries[group].add(relative)
-		all.add(relative)
 		if group == fewConnections || group == manyConnections {
 			heldOut.add(relative)
 		}
@@ -184,10 +182,6 @@ func TestServerCPU(t *testing.T) {
 	published.Check(t, trustPage,
 		fmt.Sprintf("with the loopback profile (held out) | %.0f%% |", 100*heldOut.worst()),
 		fmt.Sprintf("| Values of 10 KB | %.0f%% |", 100*summaries[largeValues].worst()))
-	published.Check(t, readme,
-		fmt.Sprintf("within 15%% in the %d cases that the loopback cost profile was fitted to", fittedRows.cases),
-		fmt.Sprintf("in %d of %d held-out cases. The worst errors, with 10 KB values, are %+.0f%% and %+.0f%%.",
-			heldOut.close, heldOut.cases, 100*all.lowest, 100*all.highest))
 }
 
 // TestMultiKeyCPU compares the CPU time of an MGET or MSET of ten large values with that of a

@@ -16,7 +16,6 @@ import (
 const (
 	resultsPage = "../../validate/README.md"
 	trustPage   = "../../../docs/design/trust.md"
-	readme      = "../../../README.md"
 )
 
 // saturatedSetups are the experiments in which a node is overloaded at the end, so that the
@@ -47,13 +46,11 @@ func checkPublishedMitigations(t *testing.T, r *Report) {
 			otherP99Error = max(otherP99Error, percentError(result.p99))
 		}
 	}
-	for _, path := range []string{readme, resultsPage} {
-		published.Check(t, path,
-			fmt.Sprintf("In the %d that saturate a node, throughput is within %.0f%% and P99 within %.0f%%.",
-				len(saturatedSetups), throughputError, saturatedP99Error),
-			fmt.Sprintf("In the other %d, throughput follows from the offered load, and P99 is within %.0f%%.",
-				len(results)-len(saturatedSetups), otherP99Error))
-	}
+	published.Check(t, resultsPage,
+		fmt.Sprintf("In the %d that saturate a node, throughput is within %.0f%% and P99 within %.0f%%.",
+			len(saturatedSetups), throughputError, saturatedP99Error),
+		fmt.Sprintf("In the other %d, throughput follows from the offered load, and P99 is within %.0f%%.",
+			len(results)-len(saturatedSetups), otherP99Error))
 	published.Check(t, trustPage,
 		fmt.Sprintf("slowed down to 1 ms per command | %.0f%% |", throughputError),
 		fmt.Sprintf("| What is its P99? | The same experiments | %.0f%% |", saturatedP99Error),
