@@ -69,6 +69,8 @@ func TestFiguresAgreeAndAppearOnce(t *testing.T) {
 			counts{`less data|only if callers`: 0}},
 		{"a shorter range", "split-range", []string{"score = 2_000", "score = 25"},
 			counts{`This works only if callers of due need just 100 members, if due can`: 1}},
+		{"a top 10 among writes", "top-ten", nil,
+			counts{`This works only if callers of board need just 10 members`: 1}},
 		{"one field", "big-hash", nil,
 			counts{`This works only if callers of prices need just 1 field\.`: 1, `less data|The price`: 0}},
 		{"a failing workload", "cross-slot", nil,

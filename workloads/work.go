@@ -1,6 +1,10 @@
 package workloads
 
-import "hotslot/sim/wire"
+import (
+	"cmp"
+
+	"hotslot/sim/wire"
+)
 
 // MaxCommandsPerOp is the maximum number of commands in one paged operation.
 const MaxCommandsPerOp = 30_000
@@ -59,42 +63,53 @@ func (s *Spec) WorkPerOp(keysPerNode float64) float64 {
 	if s.Polls() {
 		return 0
 	}
-	elements := float64(s.Elements) * float64(s.shardsOfEveryKey())
-	return s.meanBatchSize() * s.meanOverMix(func(c wire.Command) float64 {
-		requested := float64(c.Count(s.CountOf(c))) * float64(s.PagesOf(c))
-		// A range of ranks is a top N, of which the application keeps N however many shards it asks.
-		isTopN := c.Syntax().Count == wire.CountRange && requested != float64(s.Elements)
-		if s.spansShards(c) && !isTopN {
-			requested *= float64(s.shardsOfEveryKey())
-		}
-		switch {
-		case c.Complexity() == wire.PerKey:
-			return max(1, keysPerNode)
-		case c.ReadsAll():
-			return max(1, elements)
-		case c.Writes() || !c.TakesCount():
-			return 1
-		case !c.HasKeys():
-			return min(requested, max(1, keysPerNode))
-		case elements > 0:
-			return min(requested, elements)
-		}
-		return requested
-	})
+	return s.meanBatchSize() * s.meanOverMix(func(c wire.Command) float64 { return s.workPerKey(c, keysPerNode) })
 }
 
-// WorkUnit returns the noun for what [Spec.WorkPerOp] counts in a read of a collection, such as "field". It returns
-// "" if the workload has no collections.
-func (s *Spec) WorkUnit() string {
+// LargestOp returns the useful work of the operation that does the most, as [Spec.WorkPerOp] counts it. The unit is
+// a noun such as "field", or "" if the workload has no collections.
+func (s *Spec) LargestOp(keysPerNode float64) (work float64, unit string) {
+	work, valueType := 1, s.Type
+	for _, share := range s.shares() {
+		c, _ := s.Lookup(share.Command)
+		if w := s.workPerKey(c, keysPerNode); share.Share > 0 && w > work {
+			work, valueType = w, cmp.Or(s.Type, c.ValueType())
+		}
+	}
+	work *= float64(s.BatchSize())
 	switch {
 	case s.Elements == 0:
-		return ""
-	case s.Type == "" || s.Type == "hash":
-		return "field"
-	case s.Type == "set" || s.Type == "zset":
-		return "member"
+		return work, ""
+	case valueType == "list" || valueType == "stream":
+		return work, "element"
+	case valueType == "set" || valueType == "zset":
+		return work, "member"
 	}
-	return "element"
+	return work, "field"
+}
+
+// workPerKey returns the useful work that an operation with the command c does for each of its keys.
+func (s *Spec) workPerKey(c wire.Command, keysPerNode float64) float64 {
+	elements := float64(s.Elements) * float64(s.shardsOfEveryKey())
+	requested := float64(c.Count(s.CountOf(c))) * float64(s.PagesOf(c))
+	// A range of ranks is a top N, of which the application keeps N however many shards it asks.
+	isTopN := c.Syntax().Count == wire.CountRange && requested != float64(s.Elements)
+	if s.spansShards(c) && !isTopN {
+		requested *= float64(s.shardsOfEveryKey())
+	}
+	switch {
+	case c.Complexity() == wire.PerKey:
+		return max(1, keysPerNode)
+	case c.ReadsAll():
+		return max(1, elements)
+	case c.Writes() || !c.TakesCount():
+		return 1
+	case !c.HasKeys():
+		return min(requested, max(1, keysPerNode))
+	case elements > 0:
+		return min(requested, elements)
+	}
+	return requested
 }
 
 // Polls reports whether the workload consists of workers that wait for a lock. Their attempts are a

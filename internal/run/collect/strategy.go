@@ -59,13 +59,13 @@ func (r *Run) Strategy() *result.Strategy {
 		g := &r.clients.groups[i]
 		spec := r.clients.workloads[i].Spec
 		w := result.Workload{
-			Name:     spec.Name,
-			TTL:      spec.TTL.Mean().Seconds(),
-			Latency:  summarizeLatency(g.latency),
-			Errors:   result.Errors{Kinds: errorKinds(g)},
-			Job:      r.job(i),
-			WorkUnit: spec.WorkUnit(),
+			Name:    spec.Name,
+			TTL:     spec.TTL.Mean().Seconds(),
+			Latency: summarizeLatency(g.latency),
+			Errors:  result.Errors{Kinds: errorKinds(g)},
+			Job:     r.job(i),
 		}
+		w.MaxWorkPerOp, w.WorkUnit = spec.LargestOp(r.keysPerPrimary())
 		w.Latency.Rising = r.backlogGrows(g)
 		r.meter(w.Name).fillWorkload(&w)
 		if len(r.queues.of(w.Name)) > 0 {

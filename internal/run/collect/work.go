@@ -6,7 +6,6 @@ import "hotslot/sim/queue"
 // workloads. See [workloads.Spec.WorkPerOp] for its unit.
 func usefulWork(q *query) (work float64) {
 	span := &q.cl.Span
-	keysPerNode := ratio(float64(q.keys.stored), float64(q.cl.Shape.Primaries))
 	for i, w := range q.clients.workloads {
 		if name := q.Selector["workload"]; name != "" && name != w.Spec.Name {
 			continue
@@ -29,7 +28,12 @@ func usefulWork(q *query) (work float64) {
 		if found < completed && found <= earlier {
 			found = 0
 		}
-		work += float64(max(0, found) * w.Spec.WorkPerOp(keysPerNode))
+		work += float64(max(0, found) * w.Spec.WorkPerOp(q.run.keysPerPrimary()))
 	}
 	return work / MeasuredSeconds(q.cl)
+}
+
+// keysPerPrimary returns the mean number of keys on a primary at the end of the run.
+func (r *Run) keysPerPrimary() float64 {
+	return ratio(float64(r.keys.stored), float64(r.cl.Shape.Primaries))
 }

@@ -59,12 +59,12 @@ func (c comparison) hasOtherLoad(workload string) bool {
 	})
 }
 
-// smallerRequest returns the amount of data that a request of w asks for, if the strategy has made it smaller
+// smallerRequest returns the most data that a request of w asks for, if the strategy has made it smaller
 // than the same workload's in the baseline. Otherwise it returns zero values.
 func (c comparison) smallerRequest(w, was *result.Workload) (amount float64, unit string) {
-	amount = max(1, math.Round(w.Work/w.Throughput))
+	amount = max(1, math.Round(w.MaxWorkPerOp))
 	isResized := c.changesWorkload(w.Name, "mix", "counts", "pages", "elements", "size", "keys_per_command")
-	if !isResized || amount >= math.Round(was.Work/was.Throughput) {
+	if !isResized || amount >= math.Round(was.MaxWorkPerOp) {
 		return 0, ""
 	}
 	return amount, cmp.Or(was.WorkUnit, "key")
