@@ -43,7 +43,7 @@ func (m *Main) benchCommand() *cobra.Command {
 	f := &benchFlags{maxTime: 15 * time.Minute, options: bench.Options{Loads: []float64{0.25, 0.5, 0.75, 1}}}
 	f.cmd = &cobra.Command{
 		Use:   "bench SCENARIO URL",
-		Short: "Run a scenario on a real test cluster, and compare it with the simulation",
+		Short: "Compare the simulation with a real test cluster (experimental)",
 		Long: `Send a scenario's traffic to a real, empty test cluster at several loads, and show
 the measured and the simulated throughput and P99 together. Latency counts from
 the time at which an operation was due. The SLO is not evaluated.
@@ -58,7 +58,10 @@ at the end, also after an error or Ctrl-C. If it was killed, use --clean. The UR
 the password and TLS work as in simulate import.
 
 With --calibrate, it measures the CPU costs, the variability and the network latency
-of the machines instead. Any scenario can use the result, with calibration = "FILE".`,
+of the machines instead. Any scenario can use the result, with calibration = "FILE".
+
+This command and its calibrations are experimental: any release may change or remove
+them. Even with a calibration, the load at which a P99 limit breaks is often wrong.`,
 		Example: `  simulate init my.toml --from hot-counter
   simulate bench my.toml redis://10.0.0.7:6379 --dry-run
   simulate bench my.toml redis://10.0.0.7:6379 --loads 0.5,1,2 --seeds 5 --out bench

@@ -42,7 +42,7 @@ type Scenario struct {
 	SLO         []threshold.Threshold     // for each strategy, the Objectives, those of the options, and the defaults
 	Assertions  []threshold.Threshold     // in file order, with "*" expanded for each strategy
 
-	CalibrationFile string      `toml:"calibration" about:"file written by simulate bench --calibrate; its measurements replace those in node.costs and network.latency"`
+	CalibrationFile string      `toml:"calibration" advanced:"true" about:"experimental: file written by simulate bench --calibrate; its measurements replace those in node.costs and network.latency"`
 	Calibration     Calibration // zero if there is none
 
 	MeasuredCPU float64 `toml:"measured_cpu" unit:"share" range:"1% to 95%" also:"cpu_utilization, engine_cpu" about:"measured CPU of the busiest node's main thread at the file's highest load, such as \"35%\"; node.costs.speed is fitted to it"`
