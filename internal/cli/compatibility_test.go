@@ -76,6 +76,20 @@ func TestFrozenNames(t *testing.T) {
 	})
 }
 
+func TestFrozenChoices(t *testing.T) {
+	choices := map[string][]string{}
+	for _, s := range slices.Concat(scenario.AllSettings()...) {
+		choices[s.Path] = s.Choices
+	}
+	forEachFrozenVersion(t, func(t *testing.T, dir string) {
+		for line := range strings.SplitSeq(strings.TrimSpace(fileContent(t, dir+"choices.txt")), "\n") {
+			if setting, choice, _ := strings.Cut(line, " "); !slices.Contains(choices[setting], choice) {
+				t.Errorf("%s no longer takes %q", setting, choice)
+			}
+		}
+	})
+}
+
 // A frozen scenario can never be edited, so an advanced setting in it would be frozen too.
 func TestFrozenScenariosUseNoAdvancedSetting(t *testing.T) {
 	forEachFrozenVersion(t, func(t *testing.T, dir string) {
