@@ -78,8 +78,9 @@ func (t Trial) failing(nodes string, action fault.Do) (Trial, error) {
 }
 
 // AtWorstTimes returns t, a result of [Trial.Losing], with the failure at the worst moment of normal operation,
-// when all periodic jobs have just begun. If a lost zone has a replica of the only primary, a second trial has that
-// primary there. Either can be the worse one, because clients may notice a failover, and miss the loss of a replica.
+// when all periodic jobs have just begun. With a single shard, a second trial has the primary where a failover would
+// have moved it: into the lost zone, or out of it. Either can be the worse one, because clients may notice a failover,
+// and miss the loss of a replica.
 func (t Trial) AtWorstTimes() []Trial {
 	s := t.Settings()
 	for _, w := range s.Workloads {
@@ -88,13 +89,14 @@ func (t Trial) AtWorstTimes() []Trial {
 		}
 	}
 	zones := s.Cluster.NodeZones()
-	node := slices.IndexFunc(zones, func(zone int) bool { return zoneName(zone) == t.lost })
-	if s.Cluster.Primaries > 1 || node <= 0 {
+	isLost := func(zone int) bool { return zoneName(zone) == t.lost }
+	node := slices.IndexFunc(zones, func(zone int) bool { return isLost(zone) != isLost(zones[0]) })
+	if s.Cluster.Primaries > 1 || node < 0 {
 		return []Trial{t}
 	}
 	// A failover would have swapped the two.
 	replica := fmt.Sprint("replica 0.", node-1)
-	swap := patch.Set(patch.Key("primary 0"), t.lost).Set(patch.Key(replica), zoneName(zones[0]))
+	swap := patch.Set(patch.Key("primary 0"), zoneName(zones[node])).Set(patch.Key(replica), zoneName(zones[0]))
 	return []Trial{t, t.With(swap.Under("cluster.placement"))}
 }
 

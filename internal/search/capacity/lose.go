@@ -83,7 +83,7 @@ func (s *Searcher) FullRateFailures(q Query, nodes string) (all []result.PlainRu
 	for i, t := range q.timesOf(t) {
 		run := new(t.JudgedAfter(t.RecoveryLimit())).PlainRun()
 		if i > 0 {
-			run.Name += " with the primary"
+			run.Name += " after a failover"
 		}
 		all = append(all, run)
 	}

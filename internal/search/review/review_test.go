@@ -524,6 +524,12 @@ node_types.large = { memory = "8MB", price = "$120/month" }`,
 		"cluster={ kind = 'sentinel', primaries = 1, replicas = 2, down_after = '1s' }", "workload.app.rate=100/s",
 		"client={ library = 'lettuce', timeout = '1s', read_from = 'replica' }", `slo=["recovery_time < 20s"]`,
 	}, options: Options{Growth: 0.01}},
+	// The nearest node is the primary at first, and a replica after any failover.
+	{name: "primary's zone is lost after a failover", plan: "1+1", check: hasFix, set: []string{
+		"cluster={ kind = 'sentinel', primaries = 1, down_after = '1s' }", `slo=["recovery_time < 20s"]`,
+		"client={ library = 'lettuce', timeout = '1s', read_from = 'nearest', zones = [0] }",
+		"network.latency={ within = '100us', between = '500us' }", "workload.app.rate=100/s",
+	}},
 	// The plan has no second replica to place.
 	{name: "Sentinel with a stated placement", plan: "1+1 even-zones", set: []string{
 		"cluster={ kind = 'sentinel', primaries = 1, replicas = 2, down_after = '1s' }",
