@@ -28,7 +28,7 @@ type column struct {
 func (r *reviewer) comparePlans(ctx context.Context) error {
 	steps := []func(context.Context) error{
 		r.testToday, r.addUnchanged, r.addResized, r.addStrategies, r.addCheapest, r.addFewerReplicas,
-		r.addLastResort, r.findLifetimes,
+		r.addLastResort, r.findLifetimes, r.measureEarlyStarts,
 	}
 	for i := 0; i < len(steps); i++ {
 		fixes := len(r.fixes)

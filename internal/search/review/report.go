@@ -3,6 +3,7 @@ package review
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 
@@ -53,11 +54,52 @@ func (r *reviewer) orderSteps(ctx context.Context) error {
 	return nil
 }
 
-// waits returns [result.Stage.Waits]. More of today's nodes need not wait, and today's cluster may not be able to.
+// isForLessDemand reports whether s takes the place of today's cluster, but is sized for less load or less data.
+func (r *reviewer) isForLessDemand(s stage) bool {
+	return s.first == 0 && s.design != r.today && !covers(s.Demand, now)
+}
+
+// mayStartEarly reports whether there is a reason to begin s before demand has fallen, and predictions allow that.
+func (r *reviewer) mayStartEarly(s stage) bool {
+	canWait := !r.mustRebuild && !r.baseline.hasMissed() && r.mayServe(r.today, s.Demand)
+	return !canWait && r.isNoWorseThanToday(r.predict(s.design, now))
+}
+
+// isNoWorseThanToday reports whether each resource is within its limit, or is used no more than in today's cluster.
+func (r *reviewer) isNoWorseThanToday(use usage) bool {
+	for i := range use {
+		if use[i] > max(r.ceiling(i), r.baseline.use[i]) {
+			return false
+		}
+	}
+	return true
+}
+
+// measureEarlyStarts runs the plans that may start before demand has fallen under today's demand. Even more shards can
+// be worse, if two hot slots come to share one.
+func (r *reviewer) measureEarlyStarts(ctx context.Context) error {
+	for _, c := range r.columns {
+		if s := c.stages[0]; r.isForLessDemand(s) && r.mayStartEarly(s) {
+			_, err := r.measure(ctx, s.design, now, capacity.Plain)
+			if err != nil && !errors.Is(err, ErrLacksKeys) {
+				return err
+			}
+		}
+	}
+	return nil
+}
+
+// waits returns [result.Stage.Waits]. Only a plain run under today's demand lets a stage start early.
 func (r *reviewer) waits(s stage) bool {
-	hasMore := s.approach == r.today.approach && s.layout == nil && s.machine == r.today.machine &&
-		s.shards > r.today.shards && s.replicaCount() >= r.today.replicaCount()
-	return s.first == 0 && !covers(s.Demand, now) && !hasMore
+	if !r.isForLessDemand(s) {
+		return false
+	}
+	c := r.find(s.design, now)
+	if c == nil || !c.isPlain() || !r.mayStartEarly(s) {
+		return true
+	}
+	isNoWorse := r.baseline.hasMissed() && r.isNoWorseThanToday(c.use) && (!c.breaksDown() || r.baseline.breaksDown())
+	return c.verdict() != result.Pass && !isNoWorse
 }
 
 // byName returns the amounts in u that are not 0.

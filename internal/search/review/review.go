@@ -167,8 +167,9 @@ func (r *reviewer) estimate() result.Estimate {
 	if p != nil {
 		e.Plan = new(result.Plan)
 		for _, s := range p.stages {
+			waits := r.isForLessDemand(s) && !r.mayStartEarly(s)
 			e.Plan.Stages = append(e.Plan.Stages,
-				result.Stage{First: s.first, Last: s.last, Waits: r.waits(s), Design: r.describeDesign(s.design)})
+				result.Stage{First: s.first, Last: s.last, Waits: waits, Design: r.describeDesign(s.design)})
 		}
 	}
 	return e

@@ -499,6 +499,13 @@ strategy = { today = {}, three.workload.jobs.consumers = 3 }`,
 	// Memory is at 97% today.
 	{name: "growing does not wait for the load to fall", options: Options{Load: 0.5}, plan: "5+1",
 		set: withMemory("2.9MB"), says: []string{"Go to 5 shards now"}},
+	{name: "more zones do not wait for the load to fall", options: Options{Load: 0.5}, plan: "5+1 more-zones",
+		set: withMemory("2.9MB", "cluster.zones=2"), says: []string{"go to 5 shards now"}},
+	// Of five shards, one has both hash tags, and would be at 110% of CPU today.
+	{name: "more shards can have to wait", options: Options{Load: 0.4, Data: 2}, plan: "5+1", text: `
+workload.one = { kind = "keys", keys = "{b}:%d", count = 10, rate = "550/s", value_size = 100, mix = { get = 1 } }
+workload.two = { kind = "keys", keys = "{t51}:%d", count = 10, rate = "550/s", value_size = 100, mix = { get = 1 } }`,
+		set: withMemory("1.5MB", "workload.app.rate=60/s"), says: []string{"5 shards once the load has fallen"}},
 	// Three large nodes would be at 170% of CPU today, and nine small ones at 111% of memory afterward.
 	{name: "data must wait for the load to fall", options: Options{Load: 0.3, Data: 2}, plan: "3+1 of large",
 		text: `node_types.small = { memory = "1MB", price = "$100/month" }
