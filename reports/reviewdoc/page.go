@@ -270,8 +270,12 @@ func (v *review) catches(p *result.Plan) string {
 	add(p.NeedsDowntime, "it takes a new cluster, and downtime")
 	add(!p.NeedsDowntime && d.Machine() != today.Machine(), "it replaces every node")
 	add(p.HasEstimatedSpeed, "the speed of "+d.NodeType+" is only an estimate")
-	add(d.Replicas < today.Replicas, fmt.Sprintf("with %s instead of %d, a shard has %s left after a failure",
-		text.Plural(d.Replicas, "replica"), today.Replicas, replicasLeft(d.Replicas)))
+	replicas, before := fewestReplicas(peak.Cell), fewestReplicas(v.Today)
+	if replicas >= before { // Other shards may still give some up.
+		replicas, before = d.Replicas, today.Replicas
+	}
+	add(replicas < before, fmt.Sprintf("with %s instead of %d, a shard has %s left after a failure",
+		text.Plural(replicas, "replica"), before, replicasLeft(replicas)))
 	isSizedForReads := (p.IsResized || p.Is(result.CheapestPlan)) && peak.Cell.Checks.Find(result.ZoneDownRun) != nil
 	add(isSizedForReads && d.Replicas > today.Replicas,
 		"it needs the further replica to serve reads while a zone is down")
@@ -281,13 +285,21 @@ func (v *review) catches(p *result.Plan) string {
 		add(true, c.Caveat)
 	}
 	tradeOffs := slices.DeleteFunc(slices.Clone(p.TradeOffs), func(t result.TradeOff) bool {
-		return t.Kind == result.FewerReplicas && d.Replicas < today.Replicas // That is said above.
+		return t.Kind == result.FewerReplicas && replicas < before // That is said above.
 	})
 	add(len(all) == known, reports.ListTradeOffs(tradeOffs)) // They would say the same in other words.
 	isUntested := func(s result.Stage) bool { return s.Failure == nil }
 	add(p.Verdict == result.Pass && slices.ContainsFunc(p.Stages, isUntested), "its failover is not simulated")
 	add(p.LacksFix, "it keeps its own settings, and so lacks the fix below")
 	return strings.Join(all, "; ")
+}
+
+// fewestReplicas returns the replicas of the shard of c that has the fewest, if its runs can tell.
+func fewestReplicas(c *result.Cell) int {
+	if run := c.Checks[0].Strategy; run != nil {
+		return run.Cost.Replicas
+	}
+	return c.Design.Replicas
 }
 
 func replicasLeft(replicas int) string {

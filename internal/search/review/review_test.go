@@ -560,7 +560,10 @@ node_types.large = { memory = "8MB", price = "$120/month" }`,
 		text: `strategy = { today.cluster.replicas = 2, fewer.cluster.replicas = 1 }`},
 	{name: "some shards give up a replica", options: Options{Growth: 0.01}, plan: "3+2 thin",
 		text: `strategy = { today.cluster.replicas = 2, thin.cluster.replicas = [2, 1, 1] }`,
-		says: []string{"The catch: 1 fewer replica"}},
+		says: []string{"The catch: with 1 replica instead of 2, a shard has none left after a failure."}},
+	{name: "catch is that of the shard with the fewest replicas", options: Options{Growth: 0.01}, plan: "3+2 thin",
+		text: `strategy = { today.cluster.replicas = 3, thin.cluster.replicas = [2, 1, 1] }`,
+		says: []string{"The catch: with 1 replica instead of 3, a shard has none left after a failure."}},
 	// The strategy is the cheapest found too, and costs 28% less than five small shards.
 	{name: "strategy need not halve the cost", plan: "3+1 of large big", set: []string{
 		`prices={ machine = "" }`, "workload.app.count=100", "cluster.extra_data=3MB",
