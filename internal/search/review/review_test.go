@@ -581,6 +581,11 @@ node_types.large = { memory = "8MB", price = "$120/month" }`,
 	{name: "less work is no way out", set: []string{`workload.app.keys="{acme}:%d"`, "workload.app.rate=10/s"}, text: `
 workload.pages = { kind = "batch", keys = "{acme}:p:%d", count = 3000, size = 80, split = "none", rate = "200/s" }
 strategy = { today = {}, short-pages.workload.pages.size = 2 }`, plan: "3+1 split-hash-tag"},
+	// Today's cluster would last for some months, but half the value size halves the traffic between zones.
+	{name: "saving on traffic starts now", options: Options{Growth: 0.05}, plan: "3+1 compress", text: `
+workload.carts = { kind = "keys", keys = "c:%d", total_size = "180MB", value_size = "16KB", rate = "100/s" }
+strategy = { today = {}, compress.workload.carts.value_size = "8KB" }`,
+		set: []string{"node.maxmemory=100MB", "prices.cross_zone_transfer=$0.02/GB"}},
 	// Half the value size halves the memory, whether or not the strategy restates the total.
 	{name: "strategy keeps its saving as data grows", options: Options{Data: 2}, plan: "3+1 compress", text: `
 workload.carts = { kind = "keys", keys = "c:%d", total_size = "180MB", value_size = "16KB", rate = "20/s" }

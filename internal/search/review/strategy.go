@@ -132,11 +132,12 @@ func escapesLimits(t result.TradeOff) bool { return t.SkipsWork() && t.Kind != r
 // scenario rules d out under some demand.
 func (r *reviewer) asWritten(d design, month int) *plan {
 	start := r.start(month)
-	if month == 0 && r.forecast.SaleHours == 0 && r.price(d) < r.price(r.today) {
+	designs := slices.Repeat([]design{d}, len(r.phases))
+	unchanged := r.planOf(slices.Repeat([]design{r.today}, len(r.phases)))
+	if month == 0 && r.forecast.SaleHours == 0 && r.isCheaper(r.planOf(designs), unchanged) {
 		start = 0
 	}
 	goesBack := month == 0 && r.phases[start].IsSale && r.price(d) > r.price(r.today) && !r.mustRebuild
-	designs := slices.Repeat([]design{d}, len(r.phases))
 	for i, phase := range r.phases {
 		if i < start || i > start && goesBack && r.mayServe(r.today, phase.Demand) {
 			designs[i] = r.today
