@@ -82,6 +82,21 @@ func describeUnfinished(u result.Ref) string {
 	return fmt.Sprint(u.Kind, " ", u.Name)
 }
 
+// DescribeOmission returns a noun phrase for what a run leaves out.
+func DescribeOmission(o result.Omission) string {
+	switch o.Kind {
+	case result.WritesInBuffers:
+		return "the reads that miss a buffered write of " + o.Subject
+	case result.WritesToOtherKeys:
+		return "the writes of " + o.Subject + ", which states its keys in another way"
+	case result.EventInWarmup:
+		return "what " + o.Subject + " does in the warm-up"
+	case result.UnmovedData:
+		return "moving cluster.extra_data"
+	}
+	return o.Subject
+}
+
 // describeMeasured returns the value of t in parentheses, with a leading space, or "" if it goes without saying.
 func describeMeasured(t result.Threshold) string {
 	unit := text.MetricUnit(t.Quantity.Metric, t.Unit)
@@ -99,10 +114,8 @@ func describeMeasured(t result.Threshold) string {
 		value = "at least " + value + " when the run ends"
 	case t.LacksKeys:
 		value += ", but only for a sample of the keys"
-	case t.Unseen.AreBuffered:
-		value += ", but without the reads that miss a buffered write of " + t.Unseen.Workload
-	case t.Unseen.Workload != "":
-		value += ", but without the writes of " + t.Unseen.Workload + ", which states its keys in another way"
+	case t.Omits.Kind != "":
+		value += ", but without " + DescribeOmission(t.Omits)
 	case t.DependsOnStart:
 		value += ", but the run has not settled"
 	case t.Verdict == result.Inconclusive && t.N > 1:

@@ -129,23 +129,32 @@ type Threshold struct {
 	DependsOnStart bool `json:"depends_on_start,omitzero"`
 	// the verdict is inconclusive because it depends on every key, and only a sample of the keys fits in a run
 	LacksKeys bool `json:"lacks_keys,omitzero"`
-	// unless it is zero, the verdict is inconclusive because it depends on these writes
-	Unseen UnseenWrites `json:"unseen_writes,omitzero"`
+	// unless it is zero, the verdict is inconclusive because the value leaves this out
+	Omits Omission `json:"omits,omitzero"`
 	// the value in each seed, with the largest float32 for never; nil if one is unknown, or after decoding from JSON
 	Values []float64 `json:"-"`
 }
 
-// UnseenWrites are the writes of a workload that would make other reads stale, but do not in a run.
-type UnseenWrites struct {
-	Workload string `json:"workload"`
-	// AreBuffered reports whether they wait in the clients. Otherwise, the workload states its keys in another way than
-	// their readers do.
-	AreBuffered bool `json:"are_buffered,omitzero"`
+// An Omission is something in a scenario that could make a metric worse, but that no run of it measures, however long.
+type Omission struct {
+	Kind    OmissionKind `json:"kind"`
+	Subject string       `json:"subject"` // name of the workload or event
 }
+
+// An OmissionKind says why an [Omission] is not measured.
+type OmissionKind string
+
+// Kinds of omission.
+const (
+	WritesToOtherKeys OmissionKind = "unseen-writes"   // the workload states its keys in another way than their readers
+	WritesInBuffers   OmissionKind = "buffered-writes" // the workload's writes wait in the clients
+	EventInWarmup     OmissionKind = "event-in-warmup" // the event begins before the measurements do
+	UnmovedData       OmissionKind = "unmoved-data"    // the event migrates cluster.extra_data in no time
+)
 
 // NeedsSeeds reports whether t is inconclusive only because its confidence interval contains the limit.
 func (t *Threshold) NeedsSeeds() bool {
-	hasOtherCause := t.AtLeast || t.DependsOnStart || t.LacksKeys || t.Unseen.Workload != ""
+	hasOtherCause := t.AtLeast || t.DependsOnStart || t.LacksKeys || t.Omits.Kind != ""
 	return t.Verdict == Inconclusive && !hasOtherCause && t.CI95[0] < t.CI95[1]
 }
 

@@ -90,7 +90,7 @@ func (m *Main) loadForSearch(ctx context.Context, file string, opts scenario.Opt
 }
 
 // declineLackingKeys warns of each sample of keys that distorts the baseline of s. It returns exitInconclusive if that,
-// or the way in which keys are shared, leaves an objective without a verdict, since no run could then pass.
+// or something that runs omit, leaves an objective without a verdict, since no run could then pass.
 func (m *Main) declineLackingKeys(file string, s *scenario.Scenario) error {
 	baseline := &s.Strategies[s.Baseline()]
 	for _, w := range baseline.Settings.Workloads {
@@ -108,9 +108,9 @@ func (m *Main) declineLackingKeys(file string, s *scenario.Scenario) error {
 				file, t.Expr)
 			return exitInconclusive
 		}
-		if unseen := baseline.Settings.UnseenWrites(t.Quantity); unseen.Workload != "" {
-			m.warn("%s: no run could show that %s is met, because that depends on writes of workload.%s "+
-				"that the readers of its keys do not notice. See simulate run", file, t.Expr, unseen.Workload)
+		if omitted := baseline.Settings.Omission(t.Quantity, t.IsDefault); omitted.Kind != "" {
+			m.warn("%s: no run could show that %s is met, because it is measured without %s. See simulate run",
+				file, t.Expr, reports.DescribeOmission(omitted))
 			return exitInconclusive
 		}
 	}

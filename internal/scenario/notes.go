@@ -85,9 +85,7 @@ func (s *Settings) notes() (notes []string) {
 		note("network.latency", "the mean round trip takes %v, so no reply arrives", trip)
 	}
 	for i := range s.Events {
-		if caveat := s.persistenceCaveat(&s.Events[i]); caveat != "" {
-			notes = append(notes, "event."+s.Events[i].Name+": "+caveat)
-		}
+		notes = append(notes, s.eventNotes(&s.Events[i])...)
 	}
 	if timeout, path := s.FailureTimeout(); timeout > 0 {
 		for i := range s.Events {
@@ -95,6 +93,23 @@ func (s *Settings) notes() (notes []string) {
 				note("event."+e.Name, "with %s = %v, the run ends before the failure is detected", path, timeout)
 			}
 		}
+	}
+	return notes
+}
+
+// eventNotes returns the notes on what a run leaves out of e.
+func (s *Settings) eventNotes(e *fault.Event) (notes []string) {
+	prefix := "event." + e.Name + ": "
+	if caveat := s.persistenceCaveat(e); caveat != "" {
+		notes = append(notes, prefix+caveat)
+	}
+	if s.disturbsWarmup(e) {
+		notes = append(notes, prefix+fmt.Sprintf("it begins in the warm-up, whose latency and errors are not judged. "+
+			"To judge them, start it at %v or later", s.Warmup))
+	}
+	if s.movesExtraData(e) {
+		notes = append(notes, prefix+"cluster.extra_data moves in no time, and delays no request. "+
+			`To judge the migration, give that data to a workload with total_size and rate = "0/s"`)
 	}
 	return notes
 }

@@ -4,8 +4,6 @@ import (
 	"cmp"
 	"slices"
 
-	"hotslot/internal/metric"
-	"hotslot/result"
 	"hotslot/sim/cache"
 	"hotslot/sim/client"
 	"hotslot/sim/wire"
@@ -66,28 +64,6 @@ func (s *Settings) unseenWriter(w *Workload) *Workload {
 		}
 	}
 	return nil
-}
-
-// UnseenWrites returns the writes that could make q worse, but that the readers of their keys do not notice in a run.
-// It returns the zero value if there are none. Such writes cause stale reads. If they invalidate cached values, they
-// also add to the load, and so to the latency of every workload.
-func (s *Settings) UnseenWrites(q result.Quantity) result.UnseenWrites {
-	for i := range s.Workloads {
-		w := &s.Workloads[i]
-		countsStale := q.Topic == metric.AboutStaleness && cmp.Or(q.Selector["workload"], w.Name) == w.Name
-		isInvalidated := s.CacheOf(w).Tracks() || s.Proxy.Cache.Tracks()
-		if !countsStale && (!isInvalidated || !q.IsLatency()) {
-			continue
-		}
-		if writer := s.unseenWriter(w); writer != nil {
-			return result.UnseenWrites{Workload: writer.Name}
-		}
-		buffers := func(other Workload) bool { return other.BuffersWrites() && w.Overlaps(&other.Spec) }
-		if j := slices.IndexFunc(s.Workloads, buffers); j >= 0 && countsStale && w.ReadShare() > 0 {
-			return result.UnseenWrites{Workload: s.Workloads[j].Name, AreBuffered: true}
-		}
-	}
-	return result.UnseenWrites{}
 }
 
 // AnyCache reports whether f is true of the local cache of some workload.

@@ -49,9 +49,9 @@ func (e *experiment) judgeSLO(s *result.Strategy, settings *scenario.Settings, p
 			judged.Verdict, judged.DependsOnStart = result.Inconclusive, true
 			judged.Reason = "the run has not settled, and its start decides the verdict"
 		}
-		if unseen := settings.UnseenWrites(t.Quantity); unseen.Workload != "" && judged.Verdict == result.Pass {
-			judged.Verdict, judged.Unseen = result.Inconclusive, unseen
-			judged.Reason = "it depends on writes that the readers do not notice in a run"
+		if omitted := settings.Omission(t.Quantity, t.IsDefault); omitted.Kind != "" && judged.Verdict == result.Pass {
+			judged.Verdict, judged.Omits = result.Inconclusive, omitted
+			judged.Reason = "a run does not measure the whole effect of " + omitted.Subject
 		}
 		if slo.Unfinished != nil && slices.Contains(e.values(s.Name, t.Quantity, paired), unknowable) {
 			judged.Verdict = result.Inconclusive // Its window may be yet to come.

@@ -1,0 +1,70 @@
+package scenario
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"hotslot/internal/metric"
+	"hotslot/result"
+	"hotslot/sim/fault"
+)
+
+// Omission returns something that could make q worse, but that a run of s leaves out. It returns the zero value if
+// there is none. Only unseen writes count against a default objective, because those limits are so loose.
+func (s *Settings) Omission(q result.Quantity, isDefault bool) result.Omission {
+	if writes := s.unseenWrites(q); writes.Kind != "" || isDefault {
+		return writes
+	}
+	isAboutCallers := q.IsLatency() || q.Topic == metric.AboutErrors
+	for i := range s.Events {
+		e := &s.Events[i]
+		// A stated warm-up that covers an event asks about the time after it.
+		if isAboutCallers && !q.HasWindow() && !s.statesWarmup && s.disturbsWarmup(e) {
+			return result.Omission{Kind: result.EventInWarmup, Subject: e.Name}
+		}
+		isAboutMove := q.Topic == metric.AboutMigration || isAboutCallers && q.Window.FromEvent == e.Name
+		if isAboutMove && s.movesExtraData(e) {
+			return result.Omission{Kind: result.UnmovedData, Subject: e.Name}
+		}
+	}
+	return result.Omission{}
+}
+
+// disturbsWarmup reports whether e can do its harm before the measurements begin, and does not repeat it.
+func (s *Settings) disturbsWarmup(e *fault.Event) bool {
+	first, delay := rootTrigger(s.Events, e)
+	if first.When.Never() || first.When.After != "" || first.When.Alert != nil || !e.Random.Every.IsZero() {
+		return false
+	}
+	start := time.Duration(first.When.At.Add(time.Duration(delay)))
+	isTransient := e.Do.Has(fault.Migrates|fault.Blocks|fault.CausesOutage) || e.For > 0
+	return isTransient && start < s.Warmup
+}
+
+// movesExtraData reports whether e migrates slots with cluster.extra_data, which follows them at no cost.
+func (s *Settings) movesExtraData(e *fault.Event) bool {
+	return s.Cluster.ExtraData > 0 && e.MovesSlots()
+}
+
+// unseenWrites returns the writes that could make q worse, but that the readers of their keys do not notice in a run.
+// It returns the zero value if there are none. Such writes cause stale reads. If they invalidate cached values, they
+// also add to the load, and so to the latency of every workload.
+func (s *Settings) unseenWrites(q result.Quantity) result.Omission {
+	for i := range s.Workloads {
+		w := &s.Workloads[i]
+		countsStale := q.Topic == metric.AboutStaleness && cmp.Or(q.Selector["workload"], w.Name) == w.Name
+		isInvalidated := s.CacheOf(w).Tracks() || s.Proxy.Cache.Tracks()
+		if !countsStale && (!isInvalidated || !q.IsLatency()) {
+			continue
+		}
+		if writer := s.unseenWriter(w); writer != nil {
+			return result.Omission{Kind: result.WritesToOtherKeys, Subject: writer.Name}
+		}
+		buffers := func(other Workload) bool { return other.BuffersWrites() && w.Overlaps(&other.Spec) }
+		if j := slices.IndexFunc(s.Workloads, buffers); j >= 0 && countsStale && w.ReadShare() > 0 {
+			return result.Omission{Kind: result.WritesInBuffers, Subject: s.Workloads[j].Name}
+		}
+	}
+	return result.Omission{}
+}
