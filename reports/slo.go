@@ -76,6 +76,8 @@ func describeUnfinished(u result.Ref) string {
 		return "the resync of " + u.Name
 	case result.RoundRef:
 		return "a round of " + u.Name + " after the load has risen"
+	case result.WritesRef:
+		return "the rare writes to the cached keys of " + u.Name
 	case result.ExpiryRef:
 		return "the expiry of the keys of " + u.Name
 	}

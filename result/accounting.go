@@ -69,6 +69,8 @@ func (u Unfinished) Matters(slo []Condition) bool {
 		return slices.ContainsFunc(slo, func(c Condition) bool {
 			return c.Quantity.IsLatency() && c.IsExceededBy(u.CostUs)
 		})
+	case WritesRef:
+		return slices.ContainsFunc(slo, func(c Condition) bool { return c.Quantity.CountsStaleReadsOf(u.Subject.Name) })
 	case NodeRef:
 		return slices.ContainsFunc(slo, func(c Condition) bool {
 			return c.Quantity.Metric == metric.FullResyncs || c.Quantity.Metric == metric.PartialResyncs

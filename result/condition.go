@@ -184,6 +184,12 @@ func (q Quantity) Equal(other Quantity) bool {
 		q.OutsideOutages == other.OutsideOutages && q.WorstCase == other.WorstCase && q.Settled == other.Settled
 }
 
+// CountsStaleReadsOf reports whether q measures stale reads, including those of the named workload.
+func (q Quantity) CountsStaleReadsOf(workload string) bool {
+	selected, isSelective := q.Selector["workload"]
+	return q.Topic == metric.AboutStaleness && (!isSelective || selected == workload)
+}
+
 // HasWindow reports whether q is restricted to a time window.
 func (q Quantity) HasWindow() bool { return q.Window != Window{} }
 

@@ -1,7 +1,6 @@
 package scenario
 
 import (
-	"cmp"
 	"slices"
 	"time"
 
@@ -53,7 +52,7 @@ func (s *Settings) movesExtraData(e *fault.Event) bool {
 func (s *Settings) unseenWrites(q result.Quantity) result.Omission {
 	for i := range s.Workloads {
 		w := &s.Workloads[i]
-		countsStale := q.Topic == metric.AboutStaleness && cmp.Or(q.Selector["workload"], w.Name) == w.Name
+		countsStale := q.CountsStaleReadsOf(w.Name)
 		isInvalidated := s.CacheOf(w).Tracks() || s.Proxy.Cache.Tracks()
 		if !countsStale && (!isInvalidated || !q.IsLatency()) {
 			continue

@@ -66,6 +66,25 @@ func (s *Settings) unseenWriter(w *Workload) *Workload {
 	return nil
 }
 
+// OverwriteRate returns the writes per second that leave stale values in a cache that w reads through. It is 0 if
+// every such cache is invalidated. Jobs do not count, because a run covers a round of each.
+func (s *Settings) OverwriteRate(w *Workload) (rate float64) {
+	keepsStale := func(c *cache.Config) bool { return c.Entries > 0 && !c.Tracks() }
+	if w.ReadShare() == 0 || !keepsStale(s.CacheOf(w)) && !keepsStale(&s.Proxy.Cache) {
+		return 0
+	}
+	for i := range s.Workloads {
+		if writer := &s.Workloads[i]; w.Overlaps(&writer.Spec) && !writer.Kind.Info().Periodic {
+			share := writer.ShareOf(wire.Command.Writes)
+			if writer.Kind == workloads.KindCounter { // Its rate is that of its increments.
+				share = 1
+			}
+			rate += float64(share * s.PeakRate(writer))
+		}
+	}
+	return rate
+}
+
 // AnyCache reports whether f is true of the local cache of some workload.
 func (s *Settings) AnyCache(f func(*cache.Config) bool) bool {
 	return slices.ContainsFunc(s.Workloads, func(w Workload) bool { return f(s.CacheOf(&w)) })

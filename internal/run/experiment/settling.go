@@ -43,6 +43,7 @@ func (p *runSpec) checkStart(ctx context.Context, seed uint64, m *collect.Run, o
 		out.Accounting.Unfinished = append(out.Accounting.Unfinished, unflushed(&p.strategy.Settings)...)
 	}
 	out.Accounting.Unfinished = append(out.Accounting.Unfinished, unexpired(&p.strategy.Settings)...)
+	out.Accounting.Unfinished = append(out.Accounting.Unfinished, rarelyWritten(&p.strategy.Settings)...)
 	if startsFull && rerun == nil {
 		u = &result.Unsettled{Effect: result.CachesStartFull}
 	}
@@ -93,6 +94,19 @@ func unexpired(s *scenario.Settings) []result.Unfinished {
 	}
 	subject := result.Ref{Kind: result.ExpiryRef, Name: "origin.fill_time"}
 	return []result.Unfinished{{Subject: subject, UntilS: until.Seconds()}}
+}
+
+// rarelyWritten returns the workloads whose cached keys get too few writes in a run of s to show their stale reads.
+func rarelyWritten(s *scenario.Settings) (all []result.Unfinished) {
+	const writes = 10 // to expect in a run that is long enough
+	for i := range s.Workloads {
+		w := &s.Workloads[i]
+		if rate := s.OverwriteRate(w); rate > 0 && writes/rate > s.Duration.Seconds() {
+			subject := result.Ref{Kind: result.WritesRef, Name: w.Name}
+			all = append(all, result.Unfinished{Subject: subject, UntilS: s.Warmup.Seconds() + writes/rate})
+		}
+	}
+	return all
 }
 
 // longestBuffering returns how long, in microseconds, the buffers that m has used hold a write once they are full.
