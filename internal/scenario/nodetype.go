@@ -98,6 +98,9 @@ func (c *CustomNodeType) override(t *catalog.NodeType) {
 // pass every test and then fail in production.
 const burstCredit = 10 * time.Millisecond
 
+// tokenCredit returns that credit in bytes, for a baseline in bytes per second.
+func tokenCredit(baseline int64) int64 { return max(1, baseline/int64(time.Second/burstCredit)) }
+
 // maxBurstCredit limits the further credit that a node earns between the bursts of a periodic workload. AWS states
 // that instances can typically burst for 5 to 60 minutes.
 const maxBurstCredit = 5 * time.Minute
@@ -152,7 +155,7 @@ func (b *binder) applyNodeType(tree *value, s *Settings) {
 		}
 	}
 	if n.NodeBurst.Bandwidth > 0 && !tree.has("network.node_burst.credit") {
-		n.NodeBurst.Credit = max(1, n.NodeBandwidth/int64(time.Second/burstCredit))
+		n.NodeBurst.Credit = tokenCredit(n.NodeBandwidth)
 		n.NodeBurst.Credit += int64(float64(n.NodeBandwidth) * min(s.longestBurstInterval(), maxBurstCredit).Seconds())
 	}
 	s.Node.Speed = b.speed(t, tree, s)

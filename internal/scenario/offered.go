@@ -8,6 +8,7 @@ import (
 
 	"hotslot/result"
 	"hotslot/sim"
+	"hotslot/sim/fault"
 	"hotslot/sim/wire"
 )
 
@@ -253,6 +254,18 @@ func (s *Settings) scheduledRates() (times []time.Duration, rates []float64) {
 func (s *Settings) BusiestTime() time.Duration {
 	times, rates := s.scheduledRates()
 	return times[slices.Index(rates, slices.Max(rates))]
+}
+
+// FinalWindow returns the last tenth of the measured interval, whose traffic is taken to go on after the run. It
+// returns false if the whole interval says as much: if nothing changes in it, or if the nodes have too little burst
+// credit to hide an overload.
+func (s *Settings) FinalWindow() (sim.Window, bool) {
+	end := sim.Time(s.Warmup + s.Duration)
+	final := sim.Window{From: end.Add(-s.Duration / 10), To: end}
+	_, hasSchedule := s.PeakWindow()
+	hasEvents := slices.ContainsFunc(s.Events, func(e fault.Event) bool { return !e.When.Never() })
+	hasCredit := s.Network.NodeBurst.Credit > tokenCredit(s.Network.NodeBandwidth)
+	return final, hasCredit && (hasSchedule || hasEvents) && final.Length() > 0
 }
 
 // PeakWindow returns the longest period in which the total rate of the workloads with steps or a ramp is within 5%

@@ -484,6 +484,9 @@ func (p *runSpec) assemble(seed uint64, dumps []cluster.Dump, f *foresight) (cl 
 	if peak, ok := s.PeakWindow(); ok {
 		c.Cuts = append(c.Cuts, sim.Time(peak.From), sim.Time(peak.To))
 	}
+	if final, ok := s.FinalWindow(); ok && p.stopAt == 0 {
+		c.Windows, c.FinalWindow = append(c.Windows, final), final
+	}
 	if p.outside != nil {
 		p.outside.Configure(&c)
 	}
