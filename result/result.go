@@ -21,6 +21,7 @@
 //     from the first seed
 //   - "first": the first seed's value
 //   - "some": the first nonzero value
+//   - "nonzero": the mean of the nonzero values
 //   - "sum" and "max": the sum and the maximum
 //   - "by F": list entries with the same value in field F are combined with each other
 //
@@ -354,8 +355,8 @@ type Workload struct {
 	MaxWorkPerOp float64 `json:"max_work_per_op,omitzero"`
 	// share of the operations that clients refuse without asking a node
 	Refused   float64 `json:"refused,omitzero"`
-	StaleRate float64 `json:"stale_rate,omitzero"`   // share of its reads that returned stale data
-	StaleAge  float64 `json:"stale_age_us,omitzero"` // mean age of those
+	StaleRate float64 `json:"stale_rate,omitzero"`                   // share of its reads that returned stale data
+	StaleAge  float64 `json:"stale_age_us,omitzero" seeds:"nonzero"` // mean age of those
 	// mean TTL that its commands set; 0 if there is none
 	TTL   float64 `json:"ttl_s,omitzero" seeds:"first"`
 	Queue *Queue  `json:"queue,omitempty"` // nil unless the workload has consumers
@@ -483,8 +484,8 @@ type Cost struct {
 	RoundTripsPerOp float64 `json:"round_trips_per_op"`
 	StaleRate       float64 `json:"stale_rate"` // share of reads that returned stale data
 	LostWrites      float64 `json:"lost_writes"`
-	BytesPerOp      Number  `json:"bytes_per_op"` // requests and replies
-	StaleAge        float64 `json:"stale_age_us"` // mean age of stale reads
+	BytesPerOp      Number  `json:"bytes_per_op"`                 // requests and replies
+	StaleAge        float64 `json:"stale_age_us" seeds:"nonzero"` // mean age of stale reads
 	Primaries       int     `json:"primaries"`
 	Replicas        int     `json:"replicas,omitzero"` // lowest number of replicas that any primary starts with
 	Machines        int     `json:"machines"`

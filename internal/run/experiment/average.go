@@ -100,6 +100,9 @@ func combine(mean compare.Estimator, values []reflect.Value, seeds int, rule str
 				out.Set(v)
 			}
 		}
+	case rule == "nonzero":
+		nonzero := slices.DeleteFunc(slices.Clone(values), reflect.Value.IsZero)
+		combineKind(mean, out, nonzero, max(1, len(nonzero)))
 	case rule == "sum":
 		sum := int64(0)
 		for _, v := range values {

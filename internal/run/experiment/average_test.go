@@ -64,3 +64,15 @@ func TestSeriesAreOfTheFirstRun(t *testing.T) {
 		}
 	}
 }
+
+func TestSeedWithoutStaleReadsHasNoAge(t *testing.T) {
+	withAge := func(age float64) *sample {
+		return &sample{Strategy: result.Strategy{
+			Cost: result.Cost{StaleAge: age}, Workloads: []result.Workload{{StaleAge: age}},
+		}}
+	}
+	s := average(compare.StudentMean, []*sample{withAge(0), withAge(100), withAge(200)})
+	if s.Cost.StaleAge != 150 || s.Workloads[0].StaleAge != 150 {
+		t.Errorf("the ages are %v and %v, want 150", s.Cost.StaleAge, s.Workloads[0].StaleAge)
+	}
+}
