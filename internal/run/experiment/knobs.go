@@ -53,9 +53,13 @@ func knobs(s *scenario.Settings, measured []result.Workload) (all []result.Knob)
 			result.Knob{Path: "cluster.node_timeout", Name: "Node timeout", Instruction: "set the node timeout to %s s",
 				Value: c.NodeTimeout.Seconds(), Low: 1, High: 60, Unit: "s"})
 	}
+	spreadReads := "" // Reports quote the setting for any other policy.
+	if s.Client.ReadFrom == client.FromAny {
+		spreadReads = "read from primaries and replicas"
+	}
 	return append(all,
 		toggle("client.retries", "Retry failed commands", "retry failed commands", s.Client.Retries > 0, "60", "0"),
-		toggle("client.read_from", "Read from replicas", "read from replicas", s.Client.ReadFrom != client.FromPrimary,
+		toggle("client.read_from", "Read from replicas", spreadReads, s.Client.ReadFrom != client.FromPrimary,
 			"any", "primary"),
 		toggle("client.cache", "Client-side cache (10,000 keys, 1 s TTL)", "add a client-side cache",
 			s.Client.Cache.Entries > 0,

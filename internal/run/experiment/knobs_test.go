@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"hotslot/internal/scenario"
+	"hotslot/result"
 )
 
 func TestKnobsOfBusiestWorkloadsComeFirst(t *testing.T) {
@@ -33,5 +34,23 @@ func TestKnobsOfBusiestWorkloadsComeFirst(t *testing.T) {
 	}
 	if want := []string{"Rate of w3", "Rate of w4", "Rate of w1"}; !slices.Equal(shown, want) {
 		t.Errorf("the rates shown are %q, want %q", shown, want)
+	}
+}
+
+// Reading only from a replica can overload it, so that policy must not share the words of the one that spreads reads.
+func TestInstructionFitsTheReadPolicy(t *testing.T) {
+	r := run(t, parse(t, `
+duration = "10ms"
+cluster.replicas = 1
+workload.w = { kind = "keys", keys = ["k"], rate = "1k/s" }
+strategy.any.client.read_from = "any"
+strategy.replica.client.read_from = "replica"
+`), Options{Playback: &Focus{}})
+	for name, want := range map[string]string{"any": "read from primaries and replicas", "replica": ""} {
+		knobs := r.Strategy(name).Playback.Knobs
+		i := slices.IndexFunc(knobs, func(k result.Knob) bool { return k.Path == "client.read_from" })
+		if got := knobs[i].Instruction; got != want {
+			t.Errorf("%s: got %q, want %q", name, got, want)
+		}
 	}
 }
