@@ -12,6 +12,7 @@ import (
 	"hotslot/sim/fault"
 	"hotslot/sim/queue"
 	"hotslot/sim/wire"
+	"hotslot/workloads/keypattern"
 )
 
 // Notes returns warnings about settings that are valid but probably unintended, such
@@ -154,15 +155,20 @@ func (s *Settings) workloadNotes(i int) (notes []string) {
 	notes = append(notes, w.commandNotes()...)
 	notes = append(notes, s.collectionNotes(i)...)
 	notes = append(notes, s.scriptTimeNotes(w)...)
+	if w.Kind.Info().Periodic && w.Count == 1 && w.Size > 1 && keypattern.Verbs(w.KeyPattern) == "d" {
+		notes = append(notes, fmt.Sprintf("workload.%s: count is 1, so each round uses the same key %d times. "+
+			"For as many different keys, and their memory, set count = %[2]d", w.Name, w.Size))
+	}
 	if w.Count == 1 && w.Tags.PerPrimary > 0 {
 		note("workload."+w.Name+".tags", "only the first tag is used. Set count to the number of keys or queues")
 	}
+	rises := func(other Workload) bool { return other.RisesAt() != sim.Never }
 	if w.Kind.Info().Periodic && w.From != nil && *w.From >= run {
 		note("workload."+w.Name+".from", "the first burst is at %v, so the workload sends nothing", *w.From)
 	} else if w.Kind.Info().Periodic && w.From != nil && s.firstMeasuredRound(w) >= run {
 		note("workload."+w.Name+".from", "no burst starts after the warm-up, so none is judged. Set from = %q",
 			s.Warmup.String())
-	} else if w.IsDaily() && w.From != nil && *w.From == s.Warmup && s.LoadRisesAt() != sim.Never {
+	} else if w.IsDaily() && w.From != nil && *w.From == s.Warmup && slices.ContainsFunc(s.Workloads, rises) {
 		notes = append(notes, fmt.Sprintf("workload.%s: the job starts at %v, before the load rises. "+
 			"If it can run at the peak, set from", w.Name, *w.From))
 	}

@@ -286,3 +286,26 @@ func TestSettingsFixedByService(t *testing.T) {
 		}
 	}
 }
+
+func TestNotesOnWhatARunLeavesOut(t *testing.T) {
+	const job = "[workload.job]\nkind = 'burst'\nkeys = 'row:%d'\nsize = 1000\nworkers = 1\nevery = '24h'\n"
+	const rise = "[workload.api]\nkind = 'counter'\nkey = 'c'\nrate = '1/s'\nsteps = [{ at = '5s', rate = '9/s' }]\n"
+	const move = "[event.move]\ndo = 'move-slots'\nslots = '0'\nnode = 'primary 1'\n"
+	const rows = job + "count = 1000\n"
+	for text, want := range map[string]string{
+		job:                         "uses the same key 1000 times",
+		rows:                        "",
+		rows + rise:                 "before the load rises",
+		rows + move + "at = '1s'\n": "",
+		rows + move + "at = '0s'\n": "begins in the warm-up",
+		rows + move + "at = '1s'\n[cluster]\nextra_data = '1GB'": "moves in no time",
+	} {
+		s, err := Parse("notes.toml", []byte(text), Options{})
+		if err != nil {
+			t.Fatal(err)
+		}
+		if got := strings.Join(s.Notes(), "\n"); !strings.Contains(got, want) || want == "" && got != "" {
+			t.Errorf("%s\ngot the notes %q, want %q", text, got, want)
+		}
+	}
+}
