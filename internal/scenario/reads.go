@@ -74,11 +74,12 @@ func (s *Settings) OverwriteRate(w *Workload) (rate float64) {
 		return 0
 	}
 	for i := range s.Workloads {
-		if writer := &s.Workloads[i]; w.Overlaps(&writer.Spec) && !writer.Kind.Info().Periodic {
-			share := writer.ShareOf(wire.Command.Writes)
-			if writer.Kind == workloads.KindCounter { // Its rate is that of its increments.
-				share = 1
-			}
+		writer := &s.Workloads[i]
+		share := writer.ShareOf(wire.Command.Writes)
+		if writer.Kind == workloads.KindCounter { // Its rate is that of its increments.
+			share = 1
+		}
+		if share > 0 && !writer.Kind.Info().Periodic && w.Overlaps(&writer.Spec) {
 			rate += float64(share * s.PeakRate(writer))
 		}
 	}
