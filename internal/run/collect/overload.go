@@ -80,9 +80,9 @@ func (r *Run) FallsBehind() bool {
 }
 
 // backlogGrows reports whether the open-loop operations of a group pile up, either in the measured interval or since
-// the last step in the load, which the time before it would dilute.
+// the last step in the load or the last migration, which the time before it would dilute.
 func (r *Run) backlogGrows(g *group) bool {
-	lastStep := r.cl.Span.From
+	lastStep, lastMove := r.cl.Span.From, r.cl.Span.From
 	for _, w := range r.clients.workloads {
 		for _, step := range w.Spec.Steps {
 			if at := sim.Time(step.At); r.timeToObserve(at) == 0 {
@@ -90,7 +90,13 @@ func (r *Run) backlogGrows(g *group) bool {
 			}
 		}
 	}
-	return r.backlogGrowsSince(g, r.cl.Span.From) || r.backlogGrowsSince(g, lastStep)
+	for _, m := range r.cl.Operator.Migrations() {
+		if m.Ended != sim.Never && r.timeToObserve(m.Ended) == 0 {
+			lastMove = max(lastMove, m.Ended)
+		}
+	}
+	starts := slices.Compact([]sim.Time{r.cl.Span.From, lastStep, lastMove})
+	return slices.ContainsFunc(starts, func(from sim.Time) bool { return r.backlogGrowsSince(g, from) })
 }
 
 // backlogGrowsSince is like backlogGrows for the time from a given one on. Operations that wait for a failed node do

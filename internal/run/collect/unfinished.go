@@ -199,6 +199,8 @@ func (r *Run) timeForEvent(i int) float64 {
 		return r.timeToComplete(due, 0)
 	case g != nil && g.Ended == sim.Never:
 		return r.timeToComplete(g.Started, ratio(float64(g.Moved), float64(g.Slots)))
+	case g != nil:
+		return r.timeToObserve(g.Ended)
 	case e.For == 0 && (e.Do.Has(fault.Partitions) || e.Do.Has(fault.Crashes|fault.Freezes) && r.reactsToTimers()):
 		return r.timeToObserve(r.noticedAt(due))
 	}
