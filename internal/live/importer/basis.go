@@ -41,11 +41,14 @@ type Assessment struct {
 const (
 	collectInfo     = "run redis-cli info all twice on each node, 30 seconds apart"
 	collectBusy     = "run redis-cli info all twice, 30 seconds apart, under peak load"
-	collectMonitor  = "record 10 seconds of redis-cli monitor on each primary, which slows it down"
-	monitorLive     = "repeat this import with --monitor 10s, which slows the primaries down"
-	collectReplicas = collectMonitor + " and on each replica"
+	collectMonitor  = "record 10 seconds of redis-cli monitor on each primary" + monitorWarning
+	monitorLive     = "repeat this import with --monitor 10s" + monitorWarning
+	collectReplicas = "record 10 seconds of redis-cli monitor on each primary and replica" + monitorWarning
 	collectNodes    = "run redis-cli cluster nodes"
 )
+
+// monitorWarning follows each recommendation of MONITOR. See docs/guides/find-hot-key.md for the measurements.
+const monitorWarning = " (it slows nodes down, so not at peak or with large writes)"
 
 // IsLoadGuessed reports whether the scenario's rate is a placeholder.
 func (d *Draft) IsLoadGuessed() bool { return d.load.Basis == Invented }

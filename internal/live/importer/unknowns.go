@@ -110,7 +110,7 @@ func (d *Draft) assessExcess(work []Workload) Assessment {
 
 // keyRemedy returns the safest way to find the busiest keys of n.
 func (d *Draft) keyRemedy(n *evidence.Node, slotKnown bool) string {
-	remedy := "record 2 seconds of redis-cli monitor, which slows the node down"
+	remedy := "record 2 seconds of redis-cli monitor" + monitorWarning
 	switch policy := d.Config["maxmemory-policy"]; {
 	case d.lacksReplicaKeys:
 		return collectReplicas
