@@ -8,9 +8,10 @@ import { decodeAscii85, gunzip } from "./encoding.js";
 const documentParsed = new Promise((resolve) => addEventListener("DOMContentLoaded", resolve));
 let compiled;
 
-/** What to tell the reader if the browser cannot compile the engine. */
+/** What to tell the reader if the browser cannot download or compile the engine. */
 export const CANNOT_SIMULATE =
-  "The simulator cannot start in this browser. It needs WebAssembly and web workers, so allow them for this page, or try another browser.";
+  "The simulator cannot start. If the connection was interrupted, reload the page. " +
+  "Otherwise, allow WebAssembly and web workers for this page, or try another browser.";
 
 /** Reports whether this page includes the engine. */
 export const hasEngine = () => byId("worker").textContent !== "";

@@ -17,7 +17,7 @@ self.onunhandledrejection = ({ reason }) => reportError(reason);
 
 const PROGRESS_INTERVAL_MS = 100;
 const claims = []; // The callback of each claim, by its ID.
-let memory;
+let hasPeers;
 let lastProgress = 0;
 
 /** The engine's link to the other workers that have got the same request. See playground/run-queue.js. */
@@ -27,27 +27,38 @@ const peers = {
   advance(share) {
     if (performance.now() - lastProgress < PROGRESS_INTERVAL_MS) return;
     lastProgress = performance.now();
-    postMessage({ advance: { share, bytes: memory.buffer.byteLength } });
+    postMessage({ advance: { share } });
   },
 };
+
+/** Calls listener with the size of the engine's memory whenever it grows, even while the engine is busy. */
+function onMemoryGrowth(go, listener) {
+  const { gojs } = go.importObject;
+  const resetView = gojs["runtime.resetMemoryDataView"];
+  gojs["runtime.resetMemoryDataView"] = (stackPointer) => {
+    resetView(stackPointer);
+    listener(go.mem.byteLength);
+  };
+}
 
 // The first message carries the compiled module, and each later one a request or the reply to a claim.
 self.onmessage = async ({ data }) => {
   if (data.module) {
     const go = new globalThis.Go();
     globalThis.process.cwd = () => "/"; // wasm_exec.js does not implement this in browsers.
+    onMemoryGrowth(go, (bytes) => hasPeers && postMessage({ bytes }));
     const instance = await WebAssembly.instantiate(data.module, go.importObject);
-    memory = instance.exports.mem;
     await go.run(instance);
     throw new Error("the engine exited");
   }
   if (data.reply) return claims[data.reply.id](data.reply.entry);
+  hasPeers = data.hasPeers;
   const handleRequest = await engineReady;
   fs.load(data.files);
   const start = performance.now();
   handleRequest(
     JSON.stringify(data.request),
     (json) => postMessage({ json, elapsedMs: performance.now() - start }),
-    data.hasPeers && peers,
+    hasPeers && peers,
   );
 };

@@ -182,6 +182,65 @@ test("a run that nobody asked for stops if it outlasts its estimate", async () =
   await waitForText(page, "#status", /longer than expected.*Run anyway/);
 });
 
+test("a run that nobody asked for stops if it needs much memory before its first event", async () => {
+  // The estimate leaves out the counters of these caches, which take 2.2 GB.
+  const caches = 'client = { processes = 130, cache = { entries = 1_000_000, policy = "tinylfu" } }\n';
+  const page = await open(LAPTOP);
+  await page.clock.install({ time: 0 });
+  await page.clock.pauseAt(3_600_000); // On a busy machine, the time limit would come first.
+  await visit(page, linkTo(caches + LIMITER.replace("incr", "get")));
+  await waitForText(page, "#status", /expected|Simulated/);
+  assert.match(await page.textContent("#status"), /more memory than expected.*Run anyway/);
+  assert.equal(await page.textContent("#progress span"), "", "a run has got past its setup");
+});
+
+test("Stop ends a check that takes long, and Run starts it again", async () => {
+  const page = await open(LAPTOP);
+  await page.addInitScript(() => {
+    const { postMessage } = Worker.prototype;
+    Worker.prototype.postMessage = function (message) {
+      if (!message.request?.check) return postMessage.call(this, message);
+      Worker.prototype.postMessage = postMessage; // Only the first check gets no response.
+    };
+  });
+  const [checker] = await Promise.all([page.waitForEvent("worker"), visit(page, linkTo("# empty"))]);
+  await Promise.all([checker.waitForEvent("close", { timeout: 30_000 }), page.click("#stop")]);
+  assert.equal(await page.textContent("#status"), "Stopped.");
+  await page.click("#run");
+  await waitForText(page, "#status", "has errors");
+});
+
+test("if the download of the simulator fails, the page suggests a reload", async () => {
+  const page = await open(LAPTOP);
+  await page.route("**/engine-*", (route) => route.fulfill({ body: "cut off" }), { times: 1 });
+  await visit(page, linkTo("# empty"));
+  await waitForText(page, "#status", "cannot start");
+  assert.match(await page.textContent("#status"), /reload/);
+  await page.reload();
+  await waitForText(page, "#status", "has errors");
+});
+
+test("edits that the browser cannot store are discarded only with consent", async () => {
+  const page = await open(LAPTOP, linkTo("# start\n"));
+  await waitForText(page, "#editor", "# start");
+  await page.evaluate(() => {
+    Storage.prototype.setItem = () => {
+      throw new Error("the storage is full");
+    };
+  });
+  await page.locator(".cm-content").press("Control+End");
+  await page.keyboard.type("# mine");
+  await page.selectOption("#open", "failover"); // Playwright dismisses the dialog.
+  assert.equal(await editorText(page), "# start\n# mine");
+  await page.evaluate(() => location.assign("#example=failover"));
+  await page.waitForFunction(() => location.hash === "");
+  assert.equal(await editorText(page), "# start\n# mine");
+
+  page.once("dialog", (dialog) => dialog.accept());
+  await page.selectOption("#open", "failover");
+  assert.match(await editorText(page), /^title/);
+});
+
 test("a draft survives a reload, a link and an example, and undoing an edit brings back the result", async () => {
   const page = await open(LAPTOP, linkTo(LIMITER));
   await waitForResult(page);

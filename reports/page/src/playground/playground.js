@@ -35,6 +35,7 @@ export class Playground {
   #report; // The ReportPage, once there has been a result.
 
   #draft; // {id, text} of the draft that edits go to, as this tab last saw it.
+  #hasUnsavedEdits = false; // Only if the browser's storage is blocked or full.
   #menuValue; // The entry of the menu that the text is, if any.
   #latestCheck; // {text, response}, where response is a promise.
   #checkTimer;
@@ -63,10 +64,12 @@ export class Playground {
       if (event.key === "Enter" && (event.ctrlKey || event.metaKey)) this.#run({ isAsked: true });
     });
     addEventListener("hashchange", () => this.openFromURL());
+    addEventListener("beforeunload", (event) => this.#hasUnsavedEdits && event.preventDefault());
   }
 
   /** Opens the scenario that the URL holds or names. Otherwise, it opens this tab's draft or the latest one. */
   async openFromURL() {
+    if (!this.#mayDiscardText()) return history.replaceState(null, "", location.pathname);
     const { hash } = location;
     const params = new URLSearchParams(hash.slice(1));
     const drafts = listDrafts();
@@ -95,7 +98,13 @@ export class Playground {
     return filesOf(text, this.#content.recordings);
   }
 
+  /** Reports whether another text may replace the editor's. It asks if edits would be lost. */
+  #mayDiscardText() {
+    return !this.#hasUnsavedEdits || confirm("The browser could not save your changes. Discard them?");
+  }
+
   #openFromMenu(value) {
+    if (!this.#mayDiscardText()) return this.#renderMenu();
     const draft = listDrafts().find(({ id }) => id === value);
     const source = draft ?? this.#scenario(value);
     if (!source) return this.#renderMenu(); // Another tab has deleted the draft.
@@ -113,6 +122,7 @@ export class Playground {
   #load({ id, name, text }) {
     this.#stop();
     this.#draft = { id, text };
+    this.#hasUnsavedEdits = false;
     this.#menuValue = id ?? name;
     this.#result = undefined;
     this.#editor.open(text);
@@ -143,7 +153,7 @@ export class Playground {
     const id = saveDraft(this.#draft, text);
     this.#draft = { id, text };
     this.#menuValue = id;
-    window.onbeforeunload = id ? null : (event) => event.preventDefault();
+    this.#hasUnsavedEdits = !id;
     if (location.hash || history.state?.draftId !== id)
       history.replaceState({ draftId: id }, "", location.pathname);
     this.#renderMenu();
@@ -234,8 +244,8 @@ export class Playground {
     const response = await this.#pool.run({ file: fileName(text), record: true }, this.#files(text), {
       workers: planWork(size).workers,
       signal,
-      onProgress: (progress, bytes) => {
-        showProgress(progress);
+      onProgress: showProgress,
+      onMemory: (bytes) => {
         if (bytes > maxBytes) this.#askToRun("The run needs more memory than expected.");
       },
     });

@@ -10,32 +10,33 @@ export class WorkerPool {
    * Resolves to the engine's response, or to undefined if signal aborts the request. Rejects if the
    * browser cannot compile the engine.
    *
-   * onProgress is called with RunQueue.progress and the bytes of memory that the workers use.
+   * onProgress is called with RunQueue.progress, and onMemory with the bytes of memory that the workers use.
    */
-  async run(request, files, { workers: count, signal, onProgress }) {
+  async run(request, files, { workers: count, signal, onProgress, onMemory }) {
     const startWorker = await prepareEngine();
     if (signal.aborted) return undefined;
     const queue = new RunQueue(this.#entries);
-    const bytes = new Map();
+    const memory = new Map();
     // New workers, because WebAssembly never gives memory back.
     const workers = Array.from({ length: count }, startWorker);
     const response = await new Promise((resolve) => {
       signal.addEventListener("abort", () => resolve());
       for (const worker of workers) {
         worker.onerror = (event) => resolve(stopped(event));
-        worker.onmessage = ({ data: { claim, advance, finish, json } }) => {
+        worker.onmessage = ({ data: { claim, advance, finish, bytes, json } }) => {
           if (json) return resolve(JSON.parse(json)); // All workers arrive at the same response.
           if (claim) {
             queue.claim(worker, claim.key, (entry) => worker.postMessage({ reply: { id: claim.id, entry } }));
             return;
           }
-          if (finish) {
-            queue.finish(worker, finish.key, finish.entry);
-          } else {
-            queue.advance(worker, advance.share);
-            bytes.set(worker, advance.bytes);
+          if (bytes) {
+            memory.set(worker, bytes);
+            onMemory(sum([...memory.values()]));
+            return;
           }
-          onProgress(queue.progress, sum([...bytes.values()]));
+          if (finish) queue.finish(worker, finish.key, finish.entry);
+          else queue.advance(worker, advance.share);
+          onProgress(queue.progress);
         };
         worker.postMessage({ request, files, hasPeers: true });
       }
