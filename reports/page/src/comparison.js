@@ -108,6 +108,7 @@ export function drawSweepChart(charts, runs, onSelect) {
 /** Renders the text report's strategy table. */
 export function drawStrategyTable(container, table, runs, selected, onSelect) {
   const headings = table.headings.slice(2);
+  const tradeOffs = headings.indexOf("TRADE-OFFS");
 
   const rows = (table.rows ?? []).map(([, name, ...cells], i) => {
     const run = runs.find((candidate) => candidate.name === name);
@@ -141,6 +142,7 @@ export function drawStrategyTable(container, table, runs, selected, onSelect) {
           { class: "small", title: run.changes },
           truncate(run.changes.replace(/\bworkload\./g, ""), 90),
         ),
+        el("div", { class: "phone-trade-offs" }, cells[tradeOffs]),
       ),
       el("td", { class: `outcome ${verdict}` }, VERDICT_LABELS[verdict]),
       cells.map((cell, column) => el("td", { class: columnClass(headings[column], column) }, cell)),

@@ -133,6 +133,12 @@ test("with only a keyboard: edit, correct an error, stop a run, and share the re
   await waitForText(saved, "#title", "Our rate limiter");
 });
 
+test("a phone shows the trade-offs of each strategy", async () => {
+  const page = await open(DARK_PHONE, linkTo(`${LIMITER}cluster.primaries = 6`));
+  await waitForResult(page);
+  assert.match(await page.innerText("#strategies"), /\+2\smachines/);
+});
+
 test("workers share added seeds, a fitted speed and the cases of an unknown input", async () => {
   const scenario = `${LIMITER.replace("seeds = 2", 'seeds = "auto"\nmeasured_cpu = "30%"')
     .replace(", speed = 0.02", "")
@@ -291,7 +297,7 @@ test("of two links in quick succession, the second one is opened", async () => {
     addEventListener("hashchange", () => location.assign("#example=failover"), { once: true });
     location.assign(link);
   }, linkTo("# first"));
-  await waitForText(page, "#status", /Run anyway|Simulated in/);
+  await page.locator("#progress:has-text(' runs'), #status:has-text('Run anyway')").waitFor();
   assert.match(await editorText(page), /^title/);
 });
 

@@ -219,7 +219,10 @@ export class Playground {
     // A scenario may defeat the estimate, as with a storm of retries. The built-in ones do not.
     const isWatched = !isAsked && !this.#scenarios.some((scenario) => scenario.text === text);
     if (isWatched) {
-      const timer = setTimeout(() => this.#askToRun("The run takes longer than expected."), WATCHED_MS);
+      const timer = setTimeout(
+        () => this.#askToRun("Stopped: the run took longer than expected."),
+        WATCHED_MS,
+      );
       signal.addEventListener("abort", () => clearTimeout(timer));
     }
 
@@ -246,7 +249,7 @@ export class Playground {
       signal,
       onProgress: showProgress,
       onMemory: (bytes) => {
-        if (bytes > maxBytes) this.#askToRun("The run needs more memory than expected.");
+        if (bytes > maxBytes) this.#askToRun("Stopped: the run needed more memory than expected.");
       },
     });
     if (signal.aborted) return;
