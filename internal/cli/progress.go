@@ -24,6 +24,7 @@ type progress struct {
 	bar      *progressbar.ProgressBar // nil until the first update
 	round    int
 	done     int
+	width    int // columns of the longest line that the bar has drawn
 }
 
 // newProgress returns a progress bar on standard error. It draws nothing if quiet
@@ -103,13 +104,14 @@ func (p *progress) update(done, total int) {
 	if done < total { // never complete the bar, because it cannot be resumed if the total grows
 		p.bar.Set(done)
 	}
+	p.width = max(p.width, text.Width(p.bar.String()))
 }
 
 // clear erases the bar so that a message can take its line.
 func (p *progress) clear() {
 	if p.bar != nil {
-		p.bar.Clear()
-		p.bar = nil
+		fmt.Fprintf(p.terminal, "\r%*s\r", p.width, "") // On Windows, p.bar.Clear only moves the cursor.
+		p.bar, p.width = nil, 0
 	}
 }
 

@@ -51,7 +51,7 @@ func TestShowWait(t *testing.T) {
 		done := (&Main{StderrIsTerminal: true, terminal: &stderr}).showWait("sampling", 30*time.Second)
 		time.Sleep(10500 * time.Millisecond)
 		done()
-		want := `sampling +33% .* \(10/30\) \[10s:20s\] *\r *\r$`
+		want := `sampling +33% .* \(10/30\) \[10s:20s\] *\r {54,}\r$`
 		if !regexp.MustCompile(want).MatchString(stderr.String()) {
 			t.Errorf("no match for %#q in %q", want, &stderr)
 		}
