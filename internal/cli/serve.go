@@ -9,7 +9,6 @@ import (
 	"os"
 	"strconv"
 	"strings"
-	"syscall"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -179,7 +178,7 @@ func (m *Main) runSession(ctx context.Context, f *sessionFlags, s *scenario.Scen
 	}
 	running := m.interruptible(ctx) // From here on, a signal leaves a log that is complete.
 	server, err := serve.Start(&f.Session, s, f.options)
-	if errors.Is(err, syscall.EADDRINUSE) {
+	if serve.IsPortInUse(err) {
 		return m.fail(fmt.Errorf("%w. Choose other ports with --port", err))
 	} else if err != nil {
 		return m.fail(err)

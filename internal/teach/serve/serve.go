@@ -61,7 +61,7 @@ type PortError struct {
 }
 
 func (e *PortError) Error() string {
-	if errors.Is(e.Err, syscall.EADDRINUSE) {
+	if IsPortInUse(e.Err) {
 		return e.Address + " is already in use"
 	}
 	return fmt.Sprintf("cannot listen on %s: %v", e.Address, e.Err)
@@ -69,6 +69,12 @@ func (e *PortError) Error() string {
 
 // Unwrap returns e.Err.
 func (e *PortError) Unwrap() error { return e.Err }
+
+// IsPortInUse reports whether err means that another socket is bound to the port.
+func IsPortInUse(err error) bool {
+	const wsaeAddrInUse = syscall.Errno(10048) // Windows never returns EADDRINUSE.
+	return errors.Is(err, syscall.EADDRINUSE) || errors.Is(err, wsaeAddrInUse)
+}
 
 // Start simulates the warm-up of s, which must come from session.Load, and opens the nodes' ports. If
 // one is not available, it returns a [*PortError]. After a successful Start, the caller must call Run.
