@@ -10,6 +10,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"runtime"
 	"runtime/debug"
 	"strings"
 	"testing"
@@ -174,6 +175,9 @@ func process(t *testing.T, as string, args ...string) *exec.Cmd {
 // interrupt sends SIGINT to a process.
 func interrupt(t *testing.T, command *exec.Cmd) {
 	t.Helper()
+	if runtime.GOOS == "windows" {
+		t.Skip("Windows cannot send a signal to a process")
+	}
 	if err := command.Process.Signal(os.Interrupt); err != nil {
 		t.Fatal(err)
 	}
@@ -200,6 +204,30 @@ func TestProcessDrawsCharts(t *testing.T) {
 	}
 	if _, err := png.DecodeConfig(strings.NewReader(fileContent(t, filepath.Join(dir, "p99.png")))); err != nil {
 		t.Error(err)
+	}
+}
+
+func TestClosedOutputLosesNothing(t *testing.T) {
+	t.Parallel()
+	for line, saved := range map[string]string{
+		"compare a.toml a.toml --out out":         "out/comparison.json",
+		"run a.toml a.toml --events events.jsonl": "events.jsonl",
+	} {
+		r, w, err := os.Pipe()
+		if err != nil {
+			t.Fatal(err)
+		}
+		r.Close()
+		command := process(t, "main", strings.Fields(line)...)
+		command.Dir, command.Stdout, command.Stderr = t.TempDir(), w, w
+		write(t, command.Dir, "a.toml", healthy)
+		if err := command.Run(); err != nil {
+			t.Errorf("%s: %v", line, err)
+		}
+		w.Close()
+		if _, err := os.Stat(filepath.Join(command.Dir, saved)); err != nil {
+			t.Errorf("%s: %v", line, err)
+		}
 	}
 }
 

@@ -6,6 +6,7 @@ import (
 	"io"
 	"os"
 	"os/signal"
+	"runtime"
 	"sync"
 	"syscall"
 	"time"
@@ -95,8 +96,17 @@ type pipeWriter struct{ w io.Writer }
 // Write implements io.Writer.
 func (p pipeWriter) Write(data []byte) (int, error) {
 	n, err := p.w.Write(data)
-	if errors.Is(err, syscall.EPIPE) {
+	if isBrokenPipe(err) {
 		return len(data), nil
 	}
 	return n, err
+}
+
+// isBrokenPipe reports whether a write has failed because the pipe has no reader.
+func isBrokenPipe(err error) bool {
+	if runtime.GOOS == "windows" {
+		const errorBrokenPipe, errorNoData = syscall.Errno(109), syscall.Errno(232)
+		return errors.Is(err, errorBrokenPipe) || errors.Is(err, errorNoData)
+	}
+	return errors.Is(err, syscall.EPIPE)
 }

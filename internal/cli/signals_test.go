@@ -36,30 +36,6 @@ func waitFor(t *testing.T, pattern string) {
 	t.Fatalf("%s did not appear", pattern)
 }
 
-func TestClosedOutputLosesNothing(t *testing.T) {
-	t.Parallel()
-	for line, saved := range map[string]string{
-		"compare a.toml a.toml --out out":         "out/comparison.json",
-		"run a.toml a.toml --events events.jsonl": "events.jsonl",
-	} {
-		r, w, err := os.Pipe()
-		if err != nil {
-			t.Fatal(err)
-		}
-		r.Close()
-		command := process(t, "main", strings.Fields(line)...)
-		command.Dir, command.Stdout, command.Stderr = t.TempDir(), w, w
-		write(t, command.Dir, "a.toml", brief)
-		if err := command.Run(); err != nil {
-			t.Errorf("%s: %v", line, err)
-		}
-		w.Close()
-		if _, err := os.Stat(filepath.Join(command.Dir, saved)); err != nil {
-			t.Errorf("%s: %v", line, err)
-		}
-	}
-}
-
 type writerFunc func([]byte) (int, error)
 
 func (f writerFunc) Write(p []byte) (int, error) { return f(p) }
