@@ -140,7 +140,7 @@ func TestOutputsNeverOverwriteInputs(t *testing.T) {
 		if got.status != int(exitUsage) || got.out != "" {
 			t.Errorf("%s: exit status %d, stdout %q", args, got.status, got.out)
 		}
-		contains(t, args, got.err, want)
+		contains(t, args, filepath.ToSlash(got.err), want)
 	}
 	for name, text := range kept {
 		if now, err := os.ReadFile(name); err != nil || string(now) != text {

@@ -3,7 +3,6 @@ package cli
 import (
 	"context"
 	"errors"
-	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
@@ -29,9 +28,8 @@ func shellWords(line string) (words []string) {
 }
 
 func TestUnreadableFile(t *testing.T) {
-	file := write(t, t.TempDir(), "x.toml", tiny)
 	for _, verb := range []string{"run", "check"} {
-		got := call(verb, filepath.Join(file, "y.toml")) // the parent is not a directory
+		got := call(verb, "\x00y.toml") // No system can open this name.
 		if got.status != int(exitInternal) || got.out != "" {
 			t.Errorf("%s: exit status %d, stdout %q", verb, got.status, got.out)
 		}
@@ -61,7 +59,8 @@ func TestStdoutWriteError(t *testing.T) {
 }
 
 func TestPanicIsReportedAsError(t *testing.T) {
-	file := write(t, t.TempDir(), "x.toml", tiny)
+	t.Chdir(t.TempDir())
+	file := write(t, ".", "x.toml", tiny)
 	m := newMain()
 	m.Simulate = func(context.Context, *scenario.Scenario, experiment.Options) (*result.Result, error) {
 		panic("index out of range")

@@ -77,6 +77,7 @@ func enterBranch(t *testing.T, main files) {
 	}
 	t.Chdir(filepath.Join(dir, "repo"))
 	git(t, "init", "--quiet", "--initial-branch", "main")
+	git(t, "config", "core.autocrlf", "false") // Git for Windows turns it on.
 	commit(t, main)
 	git(t, "checkout", "--quiet", "-b", "change")
 }

@@ -32,7 +32,7 @@ func guides(t *testing.T) map[string]string {
 		if err != nil {
 			t.Fatal(err)
 		}
-		texts[path] = string(text)
+		texts[filepath.ToSlash(path)] = string(text)
 	}
 	return texts
 }

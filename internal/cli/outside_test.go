@@ -28,9 +28,11 @@ func plant(t *testing.T, dir string, files map[string]string) {
 			t.Fatal(err)
 		}
 		if target, isLink := strings.CutPrefix(content, "-> "); isLink {
-			if err := os.Symlink(target, path); err != nil {
-				t.Skip(err)
-			}
+			defer func() { // On Windows, a link to a directory works only if the directory exists first.
+				if err := os.Symlink(target, path); err != nil {
+					t.Skip(err)
+				}
+			}()
 		} else if content != "" {
 			write(t, dir, name, content)
 		}

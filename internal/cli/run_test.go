@@ -68,15 +68,15 @@ func TestExitStatus(t *testing.T) {
 }
 
 func TestInvalidScenarioAmongSeveral(t *testing.T) {
-	dir := t.TempDir()
+	t.Chdir(t.TempDir())
 	m := newMain()
 	m.Simulate = func(context.Context, *scenario.Scenario, experiment.Options) (*result.Result, error) {
 		t.Error("a scenario was simulated")
 		return &result.Result{}, nil
 	}
-	good := write(t, dir, "good.toml", tiny)
-	bad := write(t, dir, "bad.toml", "seeds = 0\n")
-	worse := write(t, dir, "worse.toml", "seed = -1\n")
+	good := write(t, ".", "good.toml", tiny)
+	bad := write(t, ".", "bad.toml", "seeds = 0\n")
+	worse := write(t, ".", "worse.toml", "seed = -1\n")
 	got := m.call(context.Background(), "run", bad, good, worse)
 	if got.status != int(exitUsage) || got.out != "" {
 		t.Errorf("exit status %d, stdout %q", got.status, got.out)

@@ -65,7 +65,7 @@ func parseWithRecording(t *testing.T, recorded, text string, opts Options) (*Sce
 	}
 	s, err := Parse(filepath.Join(folder, "a.toml"), []byte(text), opts)
 	if err != nil {
-		err = errors.New(strings.ReplaceAll(err.Error(), folder+string(filepath.Separator), ""))
+		err = errors.New(strings.ReplaceAll(filepath.ToSlash(err.Error()), filepath.ToSlash(folder)+"/", ""))
 	}
 	return s, err
 }

@@ -41,7 +41,9 @@ func TestShellQuote(t *testing.T) {
 		if Clean(quoted) != quoted {
 			t.Errorf("ShellQuote(%q) = %q, which is not safe to print", word, quoted)
 		}
-		if got, err := exec.Command(bash, "-c", "printf %s "+quoted).Output(); err != nil || string(got) != word {
+		cmd := exec.Command(bash)
+		cmd.Stdin = strings.NewReader("printf %s " + quoted) // On Windows, an argument would be quoted once more.
+		if got, err := cmd.Output(); err != nil || string(got) != word {
 			t.Errorf("bash reads %s as %q (%v), want %q", quoted, got, err, word)
 		}
 	}
@@ -52,7 +54,8 @@ func TestShellCommandSurvivesShell(t *testing.T) {
 		t.Skip("needs bash")
 	}
 	hostile := []string{"", "a b", "it's", `"\`, "$(touch x)", "`x`", "a\nb", "\a\v\x7f\u0085", "\xff", "=ls", "~"}
-	cmd := exec.Command("bash", "-c", ShellCommand(append([]string{"printf", "%s|"}, hostile...)...))
+	cmd := exec.Command("bash")
+	cmd.Stdin = strings.NewReader(ShellCommand(append([]string{"printf", "%s|"}, hostile...)...))
 	cmd.Dir = t.TempDir()
 	out, err := cmd.Output()
 	if want := strings.Join(hostile, "|") + "|"; err != nil || string(out) != want {

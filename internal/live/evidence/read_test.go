@@ -21,7 +21,7 @@ func importTexts(t *testing.T, texts ...string) (*Evidence, error) {
 	dir := dumps.WriteFiles(t, texts...)
 	e, err := importPath(dir)
 	if err != nil {
-		err = fmt.Errorf("%s", strings.ReplaceAll(err.Error(), dir+"/", ""))
+		err = fmt.Errorf("%s", strings.ReplaceAll(err.Error(), dir+string(filepath.Separator), ""))
 	}
 	return e, err
 }

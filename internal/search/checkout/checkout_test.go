@@ -20,9 +20,11 @@ func newRepo(t *testing.T, files map[string]string) repo {
 	if _, err := exec.LookPath("git"); err != nil {
 		t.Skip(err)
 	}
-	t.Setenv("GIT_CONFIG_GLOBAL", os.DevNull)
+	t.Setenv("GIT_CONFIG_NOSYSTEM", "1") // The system's configuration may convert line endings, or set up Git LFS.
+	t.Setenv("GIT_CONFIG_GLOBAL", filepath.Join(t.TempDir(), "config"))
 	t.Chdir(t.TempDir())
 	r := repo{t}
+	r.git("config", "--global", "core.symlinks", "true") // The default is false on Windows.
 	r.git("init", "--initial-branch=main")
 	r.commit(files)
 	r.git("checkout", "-b", "change")
@@ -50,9 +52,11 @@ func (r repo) write(files map[string]string) {
 		r.check(os.RemoveAll(name))
 		r.check(os.MkdirAll(filepath.Dir(name), 0o777))
 		if target, isLink := strings.CutPrefix(text, "-> "); isLink {
-			if err := os.Symlink(target, name); err != nil {
-				r.t.Skip(err)
-			}
+			defer func() { // On Windows, a link to a directory works only if the directory exists first.
+				if err := os.Symlink(target, name); err != nil {
+					r.t.Skip(err)
+				}
+			}()
 		} else if text != "" {
 			r.check(os.WriteFile(name, []byte(text), 0o666))
 		}
