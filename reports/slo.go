@@ -78,6 +78,8 @@ func describeUnfinished(u result.Ref) string {
 		return "a round of " + u.Name + " after the load has risen"
 	case result.WritesRef:
 		return "the rare writes to the cached keys of " + u.Name
+	case result.CreditRef:
+		return "a node that is using up its burst credit"
 	case result.ExpiryRef:
 		return "the expiry of the keys of " + u.Name
 	}

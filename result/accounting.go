@@ -60,6 +60,8 @@ type Unfinished struct {
 	Subject Ref     `json:"subject"`
 	UntilS  float64 `json:"until_s" seeds:"max"`          // time since the start of the run that it is likely to need
 	CostUs  float64 `json:"cost_us,omitzero" seeds:"max"` // least latency of a command that was never sent
+	// For a CreditRef, Share is the final use of the baseline bandwidth.
+	Share float64 `json:"share,omitzero" seeds:"max"`
 }
 
 // Matters reports whether a run that leaves u unfinished cannot show that it meets the given objectives.
@@ -71,6 +73,10 @@ func (u Unfinished) Matters(slo []Condition) bool {
 		})
 	case WritesRef:
 		return slices.ContainsFunc(slo, func(c Condition) bool { return c.Quantity.CountsStaleReadsOf(u.Subject.Name) })
+	case CreditRef:
+		return slices.ContainsFunc(slo, func(c Condition) bool {
+			return c.Quantity.Metric == metric.NICBaselineLoadMax && c.IsExceededBy(u.Share)
+		})
 	case NodeRef:
 		return slices.ContainsFunc(slo, func(c Condition) bool {
 			return c.Quantity.Metric == metric.FullResyncs || c.Quantity.Metric == metric.PartialResyncs

@@ -159,6 +159,7 @@ const (
 	// These are only in an [Unfinished].
 	RoundRef  RefKind = "round"  // a round of the named job after the last rise of the load
 	ExpiryRef RefKind = "expiry" // the first expiry of the keys that the named setting fills at once
+	CreditRef RefKind = "credit" // the burst credit that some node is using up when the run ends; it has no name
 	WritesRef RefKind = "writes" // enough writes to the cached keys of the named workload to show their stale reads
 )
 

@@ -256,12 +256,20 @@ func (s *Settings) BusiestTime() time.Duration {
 	return times[slices.Index(rates, slices.Max(rates))]
 }
 
-// FinalWindow returns the last tenth of the measured interval, whose traffic is taken to go on after the run. It
-// returns false if the whole interval says as much: if nothing changes in it, or if the nodes have too little burst
-// credit to hide an overload.
+// FinalWindow returns the last tenth of the measured interval, or the part of it that follows the last step. Its
+// traffic may go on after the run. FinalWindow returns false if the whole interval is the better guide: if nothing
+// changes in it, if the load keeps turning on and off, or if there is too little burst credit to hide an overload.
 func (s *Settings) FinalWindow() (sim.Window, bool) {
 	end := sim.Time(s.Warmup + s.Duration)
 	final := sim.Window{From: end.Add(-s.Duration / 10), To: end}
+	for _, w := range s.Workloads {
+		if w.OnOff != nil {
+			return sim.Window{}, false
+		}
+		for _, step := range w.Steps {
+			final.From = max(final.From, sim.Time(step.At))
+		}
+	}
 	_, hasSchedule := s.PeakWindow()
 	hasEvents := slices.ContainsFunc(s.Events, func(e fault.Event) bool { return !e.When.Never() })
 	hasCredit := s.Network.NodeBurst.Credit > tokenCredit(s.Network.NodeBandwidth)

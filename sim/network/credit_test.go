@@ -39,7 +39,7 @@ func TestBurstFallsBackToBaseline(t *testing.T) {
 				t.Errorf("link %v: %d MB at %v take %v, want %v", link, step.megabytes, step.start, got, step.want)
 			}
 		}
-		if got, ok := h.CreditRunsOutAt(0, 0, 0); !ok || math.Abs(got-1) > 0.01 {
+		if got, ok := h.CreditRunsOutAt(0, nil); !ok || math.Abs(got-1) > 0.01 {
 			t.Errorf("link %v: CreditRunsOutAt = %v, %v; want 1 s", link, got, ok)
 		}
 	}
@@ -51,8 +51,8 @@ func TestCreditIsExtrapolated(t *testing.T) {
 		for at := sim.Time(0); at < sim.Time(2*time.Second); at += sim.Time(time.Millisecond) {
 			h.transmit(at, at, 0, 1, 0, int64(1000*load))
 		}
-		out, in := h.BaselineLoad(h.window, 0)
-		got, ok := h.CreditRunsOutAt(0, out, in)
+		out, _ := h.BaselineLoad(h.window, 0)
+		got, ok := h.CreditRunsOutAt(0, nil)
 		if ok != (want > 0) || math.Abs(got-want) > 0.01 ||
 			math.Abs(out-load) > 0.01 {
 			t.Errorf("load %v: BaselineLoad = %v, CreditRunsOutAt = %v, %v; want %v", load, out, got, ok, want)

@@ -141,13 +141,14 @@ func (h *Hosts) CreditLeft(node sim.ActorID, now sim.Time) float64 {
 
 // CreditRunsOutAt returns when a node's burst credit first ran out in either direction, in
 // seconds since the start of the run. If the credit outlasted the measurement window, it
-// extrapolates from the given loads, which are multiples of the baseline. It returns ok == false
-// if the node cannot burst or its credit would last forever.
-func (h *Hosts) CreditRunsOutAt(node sim.ActorID, out, in float64) (seconds float64, ok bool) {
+// extrapolates from [Hosts.SustainedLoad]. It returns ok == false if the node cannot
+// burst or its credit would last forever.
+func (h *Hosts) CreditRunsOutAt(node sim.ActorID, weights *Weights) (seconds float64, ok bool) {
 	c := h.nics[node]
 	if c.creditOut == nil {
 		return 0, false
 	}
+	out, in := h.SustainedLoad(h.window, node, weights)
 	seconds, ok = c.creditOut.runsOutAt(h.window.To, out)
 	if at, runsOut := c.creditIn.runsOutAt(h.window.To, in); runsOut && (!ok || at < seconds) {
 		return at, true

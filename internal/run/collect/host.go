@@ -62,27 +62,17 @@ func (ns *nodeStats) throttledPeriods(i int) float64 {
 		ns.seconds())
 }
 
-// sustainedLoad returns node i's outgoing and incoming traffic as multiples of its baseline bandwidth. If the run ends
-// above the baseline, the credit will run out, so a lighter load before that does not lower the result.
-func (ns *nodeStats) sustainedLoad(i int) (out, in float64) {
-	out, in = ns.cl.Net.Hosts.SustainedLoad(ns.window, ns.cl.Nodes[i].ID(), ns.weights)
-	if ns.final != nil && ns.final.baselineLoad(i) > max(1, out, in) {
-		return ns.final.sustainedLoad(i)
-	}
-	return out, in
-}
-
-// baselineLoad returns that load in the busier direction.
+// baselineLoad returns node i's sustained traffic in the busier direction as a multiple of its
+// baseline bandwidth.
 func (ns *nodeStats) baselineLoad(i int) float64 {
-	out, in := ns.sustainedLoad(i)
+	out, in := ns.cl.Net.Hosts.SustainedLoad(ns.window, ns.cl.Nodes[i].ID(), ns.weights)
 	return max(out, in)
 }
 
 // creditRunsOutAt returns when node i's burst credit ran out or will run out, in seconds
 // since the start of the run. It returns 0 if that never happens.
 func (ns *nodeStats) creditRunsOutAt(i int) float64 {
-	out, in := ns.sustainedLoad(i)
-	seconds, ok := ns.cl.Net.Hosts.CreditRunsOutAt(ns.cl.Nodes[i].ID(), out, in)
+	seconds, ok := ns.cl.Net.Hosts.CreditRunsOutAt(ns.cl.Nodes[i].ID(), ns.weights)
 	if !ok {
 		return 0
 	}

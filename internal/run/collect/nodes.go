@@ -17,16 +17,11 @@ type nodeStats struct {
 	cl      *cluster.Cluster
 	window  sim.Window       // that the counters cover
 	weights *network.Weights // for the traffic in that window
-	final   *nodeStats       // for Config.FinalWindow; nil unless there is one, and window is the measured interval
 }
 
 // newNodeStats returns the measurements of the nodes in the same window as those of the clients.
 func newNodeStats(cs *clientStats) *nodeStats {
-	ns := &nodeStats{cl: cs.cl, window: cs.window, weights: cs.longTermWeights(cs.window)}
-	if final := cs.cl.Config.FinalWindow; final.Length() > 0 && cs.window == cs.cl.Span.Window() {
-		ns.final = &nodeStats{cl: cs.cl, window: final, weights: cs.longTermWeights(final)}
-	}
-	return ns
+	return &nodeStats{cs.cl, cs.window, cs.longTermWeights(cs.window)}
 }
 
 // seconds returns the length of the window.

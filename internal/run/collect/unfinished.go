@@ -41,7 +41,27 @@ func (r *Run) unfinished() (all []result.Unfinished) {
 			add(result.NodeRef, r.cl.NodeName(i), r.timeToComplete(r.cl.Span.To, 0))
 		}
 	}
-	return append(all, r.unsentCommands()...)
+	return slices.Concat(all, r.unsentCommands(), r.drainingCredit())
+}
+
+// drainingCredit returns the burst credit if some node ends the run above its baseline bandwidth, although its mean
+// is below. Only a longer run can tell a lasting overload from a backlog or a resync.
+func (r *Run) drainingCredit() []result.Unfinished {
+	const longest = 4 // further time to ask for, as a multiple of the measured interval
+	window := r.cl.Config.FinalWindow
+	if window.Length() == 0 {
+		return nil
+	}
+	loads := newNodeStats(r.clients.in(window))
+	finals := loads.each(loads.baselineLoad)
+	final := slices.Max(finals)
+	mean := r.nodes.baselineLoad(slices.Index(finals, final))
+	if final <= 1 || mean > 1 {
+		return nil
+	}
+	further := float64(MeasuredSeconds(r.cl) * min(longest, (1-mean)/(final-1))) // until the mean is at the baseline
+	until := spare * (seconds(r.cl.Span.To) + further)
+	return []result.Unfinished{{Subject: result.Ref{Kind: result.CreditRef}, UntilS: until, Share: final}}
 }
 
 // laterRound returns workload i if it is a job of which no whole round follows the last rise of the load. A job that
