@@ -60,8 +60,10 @@ type Unfinished struct {
 	Subject Ref     `json:"subject"`
 	UntilS  float64 `json:"until_s" seeds:"max"`          // time since the start of the run that it is likely to need
 	CostUs  float64 `json:"cost_us,omitzero" seeds:"max"` // least latency of a command that was never sent
-	// For a CreditRef, Share is the final use of the baseline bandwidth.
+	// For a CreditRef, Share is the final use of the baseline bandwidth. For a WritesRef, it is the most reads that
+	// the writes can make stale, and AgeUs is for how long.
 	Share float64 `json:"share,omitzero" seeds:"max"`
+	AgeUs float64 `json:"age_us,omitzero" seeds:"max"`
 }
 
 // Matters reports whether a run that leaves u unfinished cannot show that it meets the given objectives.
@@ -72,7 +74,13 @@ func (u Unfinished) Matters(slo []Condition) bool {
 			return c.Quantity.IsLatency() && c.IsExceededBy(u.CostUs)
 		})
 	case WritesRef:
-		return slices.ContainsFunc(slo, func(c Condition) bool { return c.Quantity.CountsStaleReadsOf(u.Subject.Name) })
+		bounds := map[metric.ID]float64{
+			metric.StaleRate: u.Share, metric.StaleAge: u.AgeUs, metric.StaleAgeMax: u.AgeUs,
+		}
+		return slices.ContainsFunc(slo, func(c Condition) bool {
+			bound, isBounded := bounds[c.Quantity.Metric]
+			return c.Quantity.CountsStaleReadsOf(u.Subject.Name) && (!isBounded || c.IsExceededBy(bound))
+		})
 	case CreditRef:
 		return slices.ContainsFunc(slo, func(c Condition) bool {
 			return c.Quantity.Metric == metric.NICBaselineLoadMax && c.IsExceededBy(u.Share)

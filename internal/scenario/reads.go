@@ -3,6 +3,7 @@ package scenario
 import (
 	"cmp"
 	"slices"
+	"time"
 
 	"hotslot/sim/cache"
 	"hotslot/sim/client"
@@ -66,13 +67,20 @@ func (s *Settings) unseenWriter(w *Workload) *Workload {
 	return nil
 }
 
-// OverwriteRate returns the writes per second that leave stale values in a cache that w reads through. It is 0 if
-// every such cache is invalidated. Jobs do not count, because a run covers a round of each.
-func (s *Settings) OverwriteRate(w *Workload) (rate float64) {
-	keepsStale := func(c *cache.Config) bool { return c.Entries > 0 && !c.Tracks() }
-	if w.ReadShare() == 0 || !keepsStale(s.CacheOf(w)) && !keepsStale(&s.Proxy.Cache) {
-		return 0
+// StaleTime returns how long the caches that w reads through can keep a value after it was overwritten, for a mean TTL
+// with its full jitter. Caches that are invalidated do not count.
+func (s *Settings) StaleTime(w *Workload) (total time.Duration) {
+	for _, c := range []*cache.Config{s.CacheOf(w), &s.Proxy.Cache} {
+		if c.Entries > 0 && !c.Tracks() && w.ReadShare() > 0 {
+			ttl := min(cmp.Or(c.TTL.Mean(), maxRunTime), maxRunTime)
+			total += time.Duration(float64(ttl)*(1+c.Jitter)) + min(c.StaleFor, maxRunTime)
+		}
 	}
+	return total
+}
+
+// OverwriteRate returns the writes per second to the keys of w, from all workloads except jobs.
+func (s *Settings) OverwriteRate(w *Workload) (rate float64) {
 	for i := range s.Workloads {
 		writer := &s.Workloads[i]
 		share := writer.ShareOf(wire.Command.Writes)

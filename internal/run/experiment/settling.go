@@ -101,9 +101,17 @@ func rarelyWritten(s *scenario.Settings) (all []result.Unfinished) {
 	const writes = 10 // to expect in a run that is long enough
 	for i := range s.Workloads {
 		w := &s.Workloads[i]
+		stale := s.StaleTime(w)
+		if stale == 0 {
+			continue
+		}
 		if rate := s.OverwriteRate(w); rate > 0 && writes/rate > s.Duration.Seconds() {
-			subject := result.Ref{Kind: result.WritesRef, Name: w.Name}
-			all = append(all, result.Unfinished{Subject: subject, UntilS: s.Warmup.Seconds() + writes/rate})
+			all = append(all, result.Unfinished{
+				Subject: result.Ref{Kind: result.WritesRef, Name: w.Name},
+				UntilS:  s.Warmup.Seconds() + writes/rate,
+				Share:   min(1, rate*stale.Seconds()),
+				AgeUs:   float64(stale.Microseconds()),
+			})
 		}
 	}
 	return all

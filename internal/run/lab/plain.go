@@ -156,7 +156,9 @@ func decimals(x float64, n int) float64 { return math.Round(x*math.Pow10(n)) / m
 // measurement.
 func (t Trial) Lengthened(c *result.Check) (Trial, bool) {
 	if c.SLO.NeededS > 0 && !t.isTimed() {
-		return t.Lasting(fromSeconds(c.SLO.NeededS)), true
+		longer := t.Lasting(fromSeconds(c.SLO.NeededS))
+		_, err := longer.load() // It may exceed the limit on the length of a run.
+		return longer, err == nil
 	}
 	if !c.SLO.DependsOnStart() || t.states("warmup") || t.isTimed() || t.varies() {
 		return t, false
