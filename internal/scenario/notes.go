@@ -106,7 +106,7 @@ func (s *Settings) eventNotes(e *fault.Event) (notes []string) {
 	}
 	if s.disturbsWarmup(e) {
 		notes = append(notes, prefix+fmt.Sprintf("it begins in the warm-up, whose latency and errors are not judged. "+
-			"To judge them, start it at %v or later", s.Warmup))
+			"To judge them, start it at %v or later. A warmup above 1s judges only the time after it", s.Warmup))
 	}
 	if s.movesExtraData(e) {
 		notes = append(notes, prefix+"cluster.extra_data moves in no time, and delays no request. "+

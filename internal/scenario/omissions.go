@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"hotslot/internal/metric"
+	"hotslot/internal/scenario/schema"
 	"hotslot/result"
 	"hotslot/sim/fault"
 )
@@ -16,10 +17,11 @@ func (s *Settings) Omission(q result.Quantity, isDefault bool) result.Omission {
 		return writes
 	}
 	isAboutCallers := q.IsLatency() || q.Topic == metric.AboutErrors
+	// A warm-up that was lengthened to cover an event asks about the time after it.
+	isLengthened := s.Warmup > schema.Default[Settings]().Warmup
 	for i := range s.Events {
 		e := &s.Events[i]
-		// A stated warm-up that covers an event asks about the time after it.
-		if isAboutCallers && !q.HasWindow() && !s.statesWarmup && s.disturbsWarmup(e) {
+		if isAboutCallers && !q.HasWindow() && !isLengthened && s.disturbsWarmup(e) {
 			return result.Omission{Kind: result.EventInWarmup, Subject: e.Name}
 		}
 		isAboutMove := q.Topic == metric.AboutMigration || isAboutCallers && q.Window.FromEvent == e.Name

@@ -519,7 +519,6 @@ func (b *binder) settings(tree *value) Settings {
 		}
 	}
 	s.Cluster.release, _ = tree.at("cluster.version").data.(string)
-	s.statesWarmup = tree.has("warmup")
 	b.applyNodeType(tree, &s)
 	b.applyMemoryLimit(tree, &s)
 	b.applyPrices(tree, &s)

@@ -43,8 +43,6 @@ type Settings struct {
 
 	AssumesZoneLatency bool // the scenario has zones, and does not state the latency between them
 
-	statesWarmup bool
-
 	loadFactor float64          // see LoadFactor; 0 means 1
 	random     *randomDurations // nil if the settings are the same for every seed
 }
