@@ -75,7 +75,7 @@ func (m *Main) advise(ctx context.Context, file string, f *adviseFlags) error {
 	if f.strategy != "" {
 		asked.Strategies = []string{f.strategy}
 	}
-	s, err := m.loadForSearch(ctx, file, asked)
+	s, err := m.loadForSearch(ctx, file, asked, withEvents)
 	if err != nil {
 		return err
 	}

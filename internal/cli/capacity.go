@@ -176,7 +176,7 @@ func (m *Main) capacity(ctx context.Context, file string, f *capacityFlags) erro
 	if f.has("shard") && f.out == "" {
 		return errors.New("--shard requires --out DIR")
 	}
-	s, err := m.loadForSearch(ctx, file, f.Options)
+	s, err := m.loadForSearch(ctx, file, f.Options, withEvents)
 	if err != nil {
 		return err
 	}

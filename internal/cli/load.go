@@ -75,9 +75,16 @@ func (m *Main) load(ctx context.Context, files []string, opts scenario.Options,
 	return loaded, status
 }
 
+// An eventUse says whether a search runs the events of its scenario.
+type eventUse bool
+
+const withEvents, withoutEvents eventUse = true, false
+
 // loadForSearch is like load for the one scenario of a search, but also applies [Main.declineInvented] and
 // [Main.declineLackingKeys]. It has printed any error that it returns.
-func (m *Main) loadForSearch(ctx context.Context, file string, opts scenario.Options) (*scenario.Scenario, error) {
+func (m *Main) loadForSearch(ctx context.Context, file string, opts scenario.Options, events eventUse) (
+	*scenario.Scenario, error) {
+
 	loaded, status := m.load(ctx, []string{file}, opts)
 	if status != exitPassed {
 		return nil, status
@@ -86,13 +93,16 @@ func (m *Main) loadForSearch(ctx context.Context, file string, opts scenario.Opt
 	if err := m.declineInvented(file, &s.Basis.Evidence); err != nil {
 		return s, err
 	}
-	return s, m.declineLackingKeys(file, s)
+	return s, m.declineLackingKeys(file, s, events)
 }
 
 // declineLackingKeys warns of each sample of keys that distorts the baseline of s. It returns exitInconclusive if that,
 // or something that runs omit, leaves an objective without a verdict, since no run could then pass.
-func (m *Main) declineLackingKeys(file string, s *scenario.Scenario) error {
-	baseline := &s.Strategies[s.Baseline()]
+func (m *Main) declineLackingKeys(file string, s *scenario.Scenario, events eventUse) error {
+	baseline := s.Strategies[s.Baseline()]
+	if events == withoutEvents {
+		baseline.Settings.Events = nil
+	}
 	for _, w := range baseline.Settings.Workloads {
 		if w.Distortion > scenario.Undistorted {
 			m.warn("%s: note: %s", file, text.Key(w.SamplingNote()))

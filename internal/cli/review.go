@@ -176,7 +176,7 @@ func (m *Main) review(ctx context.Context, file string, f *reviewFlags) error {
 	if f.Strategy != "" {
 		asked.Strategies = []string{f.Strategy}
 	}
-	s, err := m.loadForSearch(ctx, file, asked)
+	s, err := m.loadForSearch(ctx, file, asked, withoutEvents)
 	if err != nil {
 		return err
 	}
