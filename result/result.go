@@ -351,8 +351,8 @@ type Workload struct {
 	Work             float64 `json:"work_per_s"` // useful work, in a unit that depends on the workload
 	// that unit if the keys are collections, such as "field"
 	WorkUnit string `json:"work_unit,omitzero"`
-	// work of the operation that asks for the most, in that unit
-	MaxWorkPerOp float64 `json:"max_work_per_op,omitzero"`
+	// work of one operation with each command, in that unit
+	WorkByCommand map[string]float64 `json:"work_by_command,omitempty"`
 	// share of the operations that clients refuse without asking a node
 	Refused   float64 `json:"refused,omitzero"`
 	StaleRate float64 `json:"stale_rate,omitzero"`                   // share of its reads that returned stale data

@@ -2,6 +2,7 @@ package workloads
 
 import (
 	"cmp"
+	"strings"
 
 	"hotslot/sim/wire"
 )
@@ -66,17 +67,19 @@ func (s *Spec) WorkPerOp(keysPerNode float64) float64 {
 	return s.meanBatchSize() * s.meanOverMix(func(c wire.Command) float64 { return s.workPerKey(c, keysPerNode) })
 }
 
-// LargestOp returns the useful work of the operation that does the most, as [Spec.WorkPerOp] counts it. The unit is
-// a noun such as "field", or "" if the workload has no collections.
-func (s *Spec) LargestOp(keysPerNode float64) (work float64, unit string) {
-	work, valueType := 1, s.Type
+// WorkByCommand returns the useful work of one operation, as [Spec.WorkPerOp] counts it, for the name of each command
+// that the workload sends. The unit is a noun such as "field", or "" if the workload has no collections.
+func (s *Spec) WorkByCommand(keysPerNode float64) (work map[string]float64, unit string) {
+	work = map[string]float64{}
+	valueType := s.Type
 	for _, share := range s.shares() {
-		c, _ := s.Lookup(share.Command)
-		if w := s.workPerKey(c, keysPerNode); share.Share > 0 && w > work {
-			work, valueType = w, cmp.Or(s.Type, c.ValueType())
+		if c, _ := s.Lookup(share.Command); share.Share > 0 {
+			work[strings.ToLower(share.Command)] = float64(s.BatchSize()) * s.workPerKey(c, keysPerNode)
+			if c.TakesCount() {
+				valueType = cmp.Or(valueType, c.ValueType())
+			}
 		}
 	}
-	work *= float64(s.BatchSize())
 	switch {
 	case s.Elements == 0:
 		return work, ""

@@ -65,7 +65,7 @@ func (r *Run) Strategy() *result.Strategy {
 			Errors:  result.Errors{Kinds: errorKinds(g)},
 			Job:     r.job(i),
 		}
-		w.MaxWorkPerOp, w.WorkUnit = spec.LargestOp(r.keysPerPrimary())
+		w.WorkByCommand, w.WorkUnit = spec.WorkByCommand(r.keysPerPrimary())
 		w.Latency.Rising = r.backlogGrows(g)
 		r.meter(w.Name).fillWorkload(&w)
 		if len(r.queues.of(w.Name)) > 0 {

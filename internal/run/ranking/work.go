@@ -2,6 +2,7 @@ package ranking
 
 import (
 	"cmp"
+	"maps"
 	"math"
 	"slices"
 
@@ -59,15 +60,23 @@ func (c comparison) hasOtherLoad(workload string) bool {
 	})
 }
 
-// smallerRequest returns the most data that a request of w asks for, if the strategy has made it smaller
-// than the same workload's in the baseline. Otherwise it returns zero values.
+// smallerRequest returns the least data that a request of w asks for, among those that the strategy has made smaller
+// than in the baseline. It returns zero values if there are none. A command that is gone is replaced by the largest.
 func (c comparison) smallerRequest(w, was *result.Workload) (amount float64, unit string) {
-	amount = max(1, math.Round(w.MaxWorkPerOp))
-	isResized := c.changesWorkload(w.Name, "mix", "counts", "pages", "elements", "size", "keys_per_command")
-	if !isResized || amount >= math.Round(was.MaxWorkPerOp) {
+	if !c.changesWorkload(w.Name, "mix", "counts", "pages", "elements", "size", "keys_per_command") {
 		return 0, ""
 	}
-	return amount, cmp.Or(was.WorkUnit, "key")
+	largest := slices.Max(slices.AppendSeq([]float64{1}, maps.Values(w.WorkByCommand)))
+	var amounts []float64
+	for command, before := range was.WorkByCommand {
+		if now := math.Round(cmp.Or(w.WorkByCommand[command], largest)); now < math.Round(before) {
+			amounts = append(amounts, now)
+		}
+	}
+	if amounts == nil {
+		return 0, ""
+	}
+	return slices.Min(amounts), cmp.Or(was.WorkUnit, "key")
 }
 
 // changesWorkload reports whether the strategy and the baseline differ in any of the settings of a workload.
