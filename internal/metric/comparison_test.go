@@ -40,7 +40,7 @@ var notCompared = map[string][]ID{
 	},
 	"left to the diagnosis, whose findings are compared": {
 		NodeShareMax, NodeMaxOverMean, SlotShareMax, SlotCPUShareMax, SlotKeysMax, KeyShareMax, Findings, SlotsOpen,
-		KeysDuplicated, KeysStranded, KeysMissing, TrackingKeys, TrackingItems,
+		KeysDuplicated, KeysStranded, KeysMissing, KeysWiped, TrackingKeys, TrackingItems,
 	},
 	"neither direction is worse in itself, or only the application can tell": {
 		OfferedLoad, NodesUsed, SlotsUsed, SlotKeysMedian, SamplerShare, SamplerError, SamplerRecall, TimelineCount,

@@ -104,6 +104,11 @@ func (x *Index) WasAbsent(key wire.Key) bool { return x.absent.Has(key) }
 // or it was deleted, expired or evicted.
 func (x *Index) Gone(key wire.Key) bool { return x.gone.Has(key) }
 
+// WasEverGone reports whether key has been [Index.Gone] at any time, even if it exists now.
+func (x *Index) WasEverGone(key wire.Key) bool {
+	return x.WasAbsent(key) || x.WhyGone(key) != wire.KeyNeverWritten
+}
+
 // WhyGone returns the reason for the absence of a key that is [Index.Gone].
 func (x *Index) WhyGone(key wire.Key) wire.MissCause {
 	if x.removals == nil {

@@ -111,6 +111,9 @@ func (r *Run) Exists(key wire.Key) bool { return r.keys.exists(key) }
 // MissingKeys returns the number of keys that are on no node, although no client deleted them.
 func (r *Run) MissingKeys() int { return r.keys.locations().Missing }
 
+// WipedKeys returns the value of the metric keys.wiped.
+func (r *Run) WipedKeys() float64 { return r.keys.wiped() }
+
 // KeysLostBy returns the number of [Run.MissingKeys] that have one of the given causes.
 func (r *Run) KeysLostBy(causes ...keyspace.LossCause) (n float64) {
 	for _, c := range causes {

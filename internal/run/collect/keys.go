@@ -8,6 +8,7 @@ import (
 	"hotslot/sim/checker"
 	"hotslot/sim/cluster"
 	"hotslot/sim/keyspace"
+	"hotslot/sim/node"
 	"hotslot/sim/slots"
 	"hotslot/sim/wire"
 )
@@ -151,6 +152,31 @@ func (ks *keyStats) missing(reason string) float64 {
 		}
 	}
 	return float64(ks.locations().Missing)
+}
+
+// wiped returns the number of wiped keys that must be kept, at the full size of any sampled key space.
+func (ks *keyStats) wiped() (keys float64) {
+	for _, set := range ks.cl.Config.KeySets {
+		for key := set.First; set.MustBeKept && key < set.End; key++ {
+			if ks.isWiped(key) {
+				keys += ks.cl.Keys.WeightOf(key)
+			}
+		}
+	}
+	return math.Round(keys)
+}
+
+// isWiped reports whether key should have existed throughout the run, but its slot is served without it. A newer key
+// may be among the last writes that any failover loses. A copy on a replica lasts only until the next resync.
+func (ks *keyStats) isWiped(key wire.Key) bool {
+	if ks.exists(key) || ks.cl.Index.WasEverGone(key) {
+		return false
+	}
+	slot := ks.cl.Keys.Slots[key]
+	owner := ks.owners.final[slot]
+	servesKey := func(n *node.Node) bool { return n.Serving() && n.DB().Has(slot, key) } // as a migration's target
+	return owner != slots.None && ks.cl.Nodes[owner].Serving() && ks.cl.Index.Loss(key) > keyspace.Migrated &&
+		!slices.ContainsFunc(ks.cl.Nodes, servesKey)
 }
 
 // locations locates all keys, and caches the result.

@@ -188,6 +188,7 @@ var metricStrains = map[metric.ID][]resource.Kind{
 	metric.KeyShareMax:       {resource.NodeCPU},
 	metric.KeysDuplicated:    {resource.Resharding},
 	metric.KeysStranded:      {resource.Resharding},
+	metric.KeysWiped:         {resource.Durability},
 	metric.KeysMissing:       {resource.Durability},
 	metric.ListLengthMax:     {resource.Consumers, resource.Memory},
 	metric.CommandsCount:     {resource.NodeCPU},
