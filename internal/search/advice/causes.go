@@ -34,6 +34,7 @@ func (a *advisor) findCauses() error {
 	hasSetting := func() bool {
 		return slices.ContainsFunc(all, func(e *removal) bool { return e.isSufficient() && e.Settings != nil })
 	}
+	hasFault := a.original.Result.Accounting.Fault != nil // Having no failover avoids its harm, but explains nothing.
 	for _, step := range []struct {
 		matches    func(variation) bool
 		isNeedless func() bool
@@ -41,7 +42,7 @@ func (a *advisor) findCauses() error {
 		{variation.mayBeMistake, func() bool { return false }},
 		{variation.isStatedLayout, hasSetting},
 		{func(v variation) bool { return v.row != nil && !v.isLastResort() }, isExplained},
-		{func(variation) bool { return true }, isExplained},
+		{func(v variation) bool { return !hasFault || !v.enablesFailover() }, isExplained},
 	} {
 		if step.isNeedless() {
 			continue

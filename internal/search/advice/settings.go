@@ -111,7 +111,11 @@ func (v variation) mayBeMistake() bool {
 // replicas or no failover is not an alternative.
 func (v variation) isStatedLayout() bool {
 	isLayout := v.row == nil && v.path.Table() == "cluster" && scenario.Takes(v.path) == result.TakesDeployment
-	return v.isStated && isLayout && v.path != "cluster.replicas" && v.path != "cluster.gossip"
+	return v.isStated && isLayout && !v.enablesFailover()
+}
+
+func (v variation) enablesFailover() bool {
+	return v.path == "cluster.replicas" || v.path == "cluster.gossip"
 }
 
 // namedBy returns the first finding of s that clients can notice and that names the setting, or nil.
