@@ -139,6 +139,8 @@ type Fault struct {
 	UnrecoveredSeeds int  `json:"unrecovered_seeds,omitzero" seeds:"sum"`
 	// Permanent reports whether the run ends in an outage that neither a failover nor a later event can end.
 	Permanent bool `json:"permanent,omitzero" seeds:"some"`
+	// LacksReplicas reports whether the run ends with a primary that has too few replicas for the writes to it.
+	LacksReplicas bool `json:"lacks_replicas,omitzero" seeds:"some"`
 	// RecoveryS is the time that the longest outage lasts, which is the metric recovery_time. Without a
 	// recovery, it is the time from the start of the last outage until the end of the run.
 	RecoveryS float64 `json:"recovery_s"`

@@ -21,6 +21,9 @@ func (n *Node) HostDown() bool { return n.proc.state == hostDown }
 // EverStarted reports whether the process has ever been started.
 func (n *Node) EverStarted() bool { return n.proc.state != notStarted }
 
+// LacksReplicasFor reports whether the node rejects c because min-replicas-to-write is not met.
+func (n *Node) LacksReplicasFor(c wire.Command) bool { return n.router.lacksReplicasFor(c) }
+
 // Serving reports whether the node executes commands for its slots: it is an awake
 // primary that considers the cluster up, is not loading data, and is not blocked
 // by a long task.

@@ -90,7 +90,7 @@ func (r *router) check(m *wire.Message) wire.Status {
 		return wire.DownReadonly
 	case status != wire.OK && status != wire.ReadOnly: // MOVED, ASK or TRYAGAIN
 		return status
-	case r.has(tooFewReplicas) && writes && !(r.proc.env.Behavior.ScriptsIgnoreMinReplicas && m.Command.IsLua()):
+	case r.lacksReplicasFor(m.Command):
 		return wire.NoReplicas
 	case status == wire.ReadOnly:
 		return status
@@ -106,6 +106,10 @@ func (r *router) check(m *wire.Message) wire.Status {
 		return wire.BusyScript
 	}
 	return wire.OK
+}
+
+func (r *router) lacksReplicasFor(c wire.Command) bool {
+	return r.has(tooFewReplicas) && c.Writes() && !(r.proc.env.Behavior.ScriptsIgnoreMinReplicas && c.IsLua())
 }
 
 // allowedWhenDown returns the value of cluster-allow-pubsubshard-when-down or

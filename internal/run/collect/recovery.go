@@ -9,6 +9,7 @@ import (
 	"hotslot/sim"
 	"hotslot/sim/checker"
 	"hotslot/sim/clientstats"
+	"hotslot/sim/slots"
 	"hotslot/sim/wire"
 )
 
@@ -171,6 +172,11 @@ func (r *Run) disruptions(firstFault sim.Time) (all []outage) {
 			addHangs(recorder.Hangs)
 		}
 	}
+	if firstFault != sim.Never && r.lacksReplicas() { // However long ago the last write failed, the next one will.
+		faults, _ := r.faults()
+		lastFault := min(slices.Max(r.onsets(faults)), r.cl.Span.To)
+		all = append(all, outage{from: lastFault, to: r.cl.Span.To, since: lastFault})
+	}
 	if firstFault != sim.Never {
 		all = slices.DeleteFunc(all, func(o outage) bool { return o.to < firstFault })
 		for i := range all {
@@ -179,6 +185,35 @@ func (r *Run) disruptions(firstFault sim.Time) (all []outage) {
 	}
 	slices.SortStableFunc(all, func(a, b outage) int { return cmp.Compare(a.from, b.from) })
 	return all
+}
+
+// lacksReplicas reports whether the run ends with a primary that has too few replicas for the writes of a workload.
+// Whether WAIT fails depends on the timeouts, and not every workload declares its commands, so those cases count only
+// once a write has failed on that primary.
+func (r *Run) lacksReplicas() bool {
+	failures := r.cl.Failures()
+	for id, n := range r.cl.Nodes {
+		hasFailed := failures != nil && failures[id][checker.TooFewReplicas].Failed > 0
+		rejects := n.LacksReplicasFor(wire.SET)
+		if !n.Serving() || !hasFailed && !rejects {
+			continue
+		}
+		isOwned := func(slot slots.Slot) bool { return r.owners.final[slot] == slots.Owner(id) }
+		for _, load := range r.cl.Config.Workloads {
+			i := r.workloadOf[load.Number]
+			w := r.clients.workloads[i]
+			keySlots := r.cl.Keys.Slots[w.First:][:w.Keys().Len()]
+			key := slices.IndexFunc(keySlots, isOwned)
+			if key < 0 || r.clients.groups[i].Started == 0 {
+				continue
+			}
+			waits := load.Acks > 0 && r.cl.ReplicaOf(keySlots[key], int(load.Acks)-1) < 0
+			if hasFailed && (rejects || waits) || slices.ContainsFunc(w.Spec.Sent(), n.LacksReplicasFor) {
+				return true
+			}
+		}
+	}
+	return false
 }
 
 // tailOf returns the part of o, which must have ended, that follows the last time at which a slot was not served.
@@ -206,6 +241,7 @@ func (r *Run) describeOutages(f *result.Fault, faults []int, outages []outage) {
 	took, recovered := recoveryTime(outages)
 	f.RecoveryS, f.Recovered = took.Seconds(), recovered
 	f.UnrecoveredSeeds, f.Permanent = int(indicator(!recovered)), r.cl.NeverRecovers
+	f.LacksReplicas = !recovered && r.lacksReplicas()
 	operations := 0.0
 	for _, o := range outages {
 		described := result.Outage{
