@@ -84,6 +84,8 @@ func describeMissingRecoveries(s *result.StrategyChanges) (descriptions []string
 			"(see client.timeout, refresh_interval and blocking_commands)"
 		if r.After.Unserved {
 			cause = "slots stay unserved (see cluster.replicas, zones and node_timeout)"
+		} else if r.After.LacksReplicas {
+			cause = "too few replicas are left for writes (see cluster.replicas)"
 		}
 		descriptions = append(
 			descriptions,
@@ -115,6 +117,8 @@ func describeRecoveryChange(c result.RecoveryChange) string {
 			return "no node left"
 		case c.ComparesOutages():
 			return "slots unserved for " + text.Seconds(r.OutageSeconds)
+		case r.LacksReplicas && !r.Unserved:
+			return "too few replicas for writes at " + text.Seconds(r.Seconds)
 		case !r.Recovered && !r.Unserved && (c.Before.Unserved || c.After.Unserved):
 			return "all slots served, but clients still affected at " + text.Seconds(r.Seconds)
 		case !r.Recovered:

@@ -166,7 +166,7 @@ type RecoveryChange struct {
 	Before Recovery `json:"before"` // median of the WorseSeeds or, if there are none, of all seeds
 	After  Recovery `json:"after"`
 	Seeds  int      `json:"seeds"`
-	// how many more seeds than before end without a recovery, with unserved slots, or without any node
+	// how many more seeds than before end without a recovery, enough replicas, some slots or any node
 	WorseSeeds int `json:"worse_seeds"`
 
 	Slower bool `json:"slower"` // no seed ends worse, but the median is slower by more than the tolerance
@@ -194,7 +194,8 @@ func (c RecoveryChange) NeitherRecovers() bool {
 // ComparesOutages reports whether the versions are compared by [Recovery.OutageSeconds], because both serve every slot
 // again after an outage, but neither recovers before its run ends.
 func (c RecoveryChange) ComparesOutages() bool {
-	return c.Before.isStuck() && c.After.isStuck() && c.After.OutageSeconds > 0
+	newlyLacksReplicas := c.After.LacksReplicas && !c.Before.LacksReplicas
+	return c.Before.isStuck() && c.After.isStuck() && c.After.OutageSeconds > 0 && !newlyLacksReplicas
 }
 
 // A Loss is a kind of failure.
@@ -215,6 +216,8 @@ type Recovery struct {
 
 	Unserved      bool    `json:"unserved,omitzero"` // some slots are unavailable at the end of the run
 	OutageSeconds float64 `json:"outage_s"`          // longest time that a slot is unavailable
+
+	LacksReplicas bool `json:"lacks_replicas,omitzero"` // see [Fault.LacksReplicas]
 
 	// Cause explains why there is no recovery, or else why it takes as long as it does. It may be nil.
 	Cause *Diagnostic `json:"cause,omitempty"`

@@ -464,6 +464,24 @@ func TestCompareZonesWithStuckClients(t *testing.T) {
 	}
 }
 
+// Nor must they hide that a failover leaves too few replicas for writes.
+func TestCompareMinReplicasWithStuckClients(t *testing.T) {
+	tier.Slow(t)
+	const stuck = `
+duration = "200ms"
+slo = ["recovery_time < 10s"]
+cluster = { primaries = 3, replicas = 1, node_timeout = "1s" }
+client.library = "go-redis"
+workload.w = { kind = "keys", keys = "k:%d", count = 100, rate = "500/s", mix = { get = 0.8, set = 0.2 } }
+`
+	dir := t.TempDir()
+	files := write(t, dir, "a.toml", stuck) + " " + write(t, dir, "b.toml", stuck+"node.min_replicas_to_write = 1")
+	r := firstOutage(t, wantChanges(t, result.StatusFailed, files))
+	if r.Before.Recovered || r.Before.LacksReplicas || !r.After.LacksReplicas {
+		t.Errorf("got %+v, want too few replicas in place of stuck clients", r)
+	}
+}
+
 // If each version were fitted to the measured CPU, a change that doubles the cost of a command would not show.
 func TestCompareRefusesMeasuredCPU(t *testing.T) {
 	const text = `measured_cpu = "35%"

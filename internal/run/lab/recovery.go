@@ -203,6 +203,7 @@ func worstOf(results []*result.Result) result.Recovery {
 				Recovered:     f.Recovered,
 				Seconds:       f.RecoveryS,
 				Unserved:      run.Control != nil && run.Control.Uncovered > 0,
+				LacksReplicas: f.LacksReplicas,
 				OutageSeconds: run.Control.LongestOutage() / 1e6,
 			}
 			recovery.Cause = causeOf(outcomeOf(recovery), run)
@@ -219,6 +220,8 @@ func causeOf(o outcome, run *result.Strategy) *result.Diagnostic {
 	case slotsUnserved:
 		return cmp.Or(run.Diagnostic(result.Minor, rule.NoQuorum, rule.NoReplica, rule.FailoverBlocked),
 			run.Cause())
+	case replicasLacking:
+		return cmp.Or(run.Diagnostic(result.Info, rule.TooFewReplicas), run.Cause())
 	case clientsStuck:
 		lasting := run.Diagnostic(result.Minor, rule.StaleSlotMap, rule.OldAddress, rule.TooFewReplicas)
 		return cmp.Or(lasting, run.Cause())
@@ -233,6 +236,7 @@ type outcome int
 const (
 	recovered outcome = iota
 	clientsStuck
+	replicasLacking
 	slotsUnserved
 	noNodeLeft
 )
@@ -245,6 +249,8 @@ func outcomeOf(r result.Recovery) outcome {
 		return noNodeLeft
 	case r.Unserved:
 		return slotsUnserved
+	case r.LacksReplicas:
+		return replicasLacking
 	}
 	return clientsStuck
 }

@@ -17,6 +17,7 @@ func recoveries(letters string) (all []result.Recovery) {
 			's': {Recovered: true, Seconds: 20},   // slow
 			'c': {Seconds: 65, OutageSeconds: 8},  // clients are stuck
 			'l': {Seconds: 65, OutageSeconds: 50}, // clients are stuck, after a late failover
+			'r': {Seconds: 65, OutageSeconds: 8, LacksReplicas: true},
 			'u': {Seconds: 65, Unserved: true},
 			'e': {Seconds: 6, Unserved: true}, // the run ends early
 			'z': {OnlyZone: true},
@@ -39,6 +40,7 @@ func TestJudge(t *testing.T) {
 		{"slower or stuck", "fffff", "ssscc", 2, false, true},
 		{"often slower", "ffffs", "sssff", 0, true, false},
 		{"unserved behind stuck clients", "ccccc", "uuuuu", 5, false, true},
+		{"too few replicas behind stuck clients", "ccccc", "rrrrr", 5, false, true},
 		{"slower behind stuck clients", "ccccc", "lllll", 0, true, true},
 		{"the same luck behind stuck clients", "llccc", "cccll", 0, false, false},
 		{"faster behind stuck clients", "lllll", "ccccc", 0, false, false},

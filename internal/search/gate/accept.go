@@ -352,6 +352,8 @@ func recoveryChanges(s *result.StrategyChanges) (all []change) {
 			outcome.words = "never, no node is left"
 		case r.After.Unserved:
 			outcome.words = "late or never, slots stay unserved"
+		case r.After.LacksReplicas:
+			outcome.words = "late or never, too few replicas for writes"
 		default:
 			outcome.words = "late or never, requests still fail or wait"
 		}
