@@ -22,11 +22,12 @@ func describeTradeOffs(tradeOffs []result.TradeOff, caveats result.Caveats) stri
 
 // tradeOffMetrics has the metric of each trade-off that a column of the strategy table can show as well.
 var tradeOffMetrics = map[result.TradeOffKind]metric.ID{
-	result.WritesLost:    metric.LostWrites,
-	result.DatabaseReads: metric.OriginRate,
-	result.DroppedJobs:   metric.QueueDropped,
-	result.EvictedKeys:   metric.EvictedKeys,
-	result.LostMessages:  metric.PubSubLossRate,
+	result.WritesLost:         metric.LostWrites,
+	result.DatabaseReads:      metric.OriginRate,
+	result.DroppedJobs:        metric.QueueDropped,
+	result.EvictedKeys:        metric.EvictedKeys,
+	result.LostMessages:       metric.PubSubLossRate,
+	result.RepeatedIncrements: metric.CounterRepeated,
 }
 
 // tradeOffCell describes the trade-offs of s, except for those that the other columns or its problem already state.
@@ -126,6 +127,8 @@ func formatTradeOff(c result.TradeOff) string {
 		return text.Plural(n, "CROSSSLOT error")
 	case result.WritesLost:
 		return text.Plural(n, "lost write")
+	case result.RepeatedIncrements:
+		return text.Plural(n, "repeated increment")
 	case result.SplitKeys:
 		return "no atomicity across the parts of a key"
 	case result.DroppedTag:

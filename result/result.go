@@ -498,6 +498,8 @@ type Cost struct {
 	Invalidations float64 `json:"invalidations_per_s,omitzero"`
 	OriginRate    float64 `json:"origin_reads_per_s,omitzero"` // reads that reach the database behind the cache
 	Evicted       float64 `json:"evicted_keys_per_s,omitzero"`
+	// increments of counter workloads that were executed again
+	RepeatedIncrements float64 `json:"repeated_increments,omitzero"`
 	// share of maxmemory that the fullest primary needs; above 1, the keys do not fit
 	MemoryNeeded float64 `json:"memory_needed,omitzero"`
 	// per node, not counting the main thread

@@ -48,6 +48,8 @@ const (
 	DroppedTag      TradeOffKind = "dropped-tag"    // shards or copies lack the hash tag that is the subject; no value
 	RenamedKeys     TradeOffKind = "renamed-keys"   // no value
 	OtherVersion    TradeOffKind = "other-version"  // the servers run another version; no value
+	// increments that were executed again because a client resent them
+	RepeatedIncrements TradeOffKind = "repeated-increments"
 
 	// These kinds are about work that is not done. All but LostMessages name a workload.
 	LessWork     TradeOffKind = "less-work"     // share of the baseline's useful work that is left out

@@ -25,7 +25,7 @@ var notCompared = map[string][]ID{
 	"a part or a cause of latency, waiting or errors, which are compared": {
 		MovedCount, AskCount, TryAgainCount, CoresWaitMax, ThrottledPeriods, ThrottledTime, RoundTripsPerOp,
 		LatencyClient, LatencyNetwork, LatencyQueue, LatencyExecution, LatencyRedirect, LatencyProxy, Retries,
-		CounterRepeated, WaitTimeouts, Overloaded, BusQueueMax, MigrationBlockSource, MigrationBlockTarget,
+		WaitTimeouts, Overloaded, BusQueueMax, MigrationBlockSource, MigrationBlockTarget,
 		MigrationPause, PubSubDisconnected, OriginMean, OriginP99, OriginMax, OutputBuffersDisconnected,
 		ConsumersErrors,
 	},

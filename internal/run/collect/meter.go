@@ -75,6 +75,7 @@ func (m meter) fillStrategy(s *result.Strategy) {
 	s.Cost.StaleAge = m.orZero(metric.StaleAge)
 	s.Cost.StoredKeys = m.orZero(metric.StoredKeys)
 	s.Cost.CrossSlot = m.orZero(metric.CrossSlotCount)
+	s.Cost.RepeatedIncrements = m.orZero(metric.CounterRepeated)
 	s.Cost.CachedKeys = m.orZero(metric.CacheKeys)
 	s.Cost.CachedBytes = m.orZero(metric.CacheBytes)
 	s.Cost.Invalidations = m.orZero(metric.Invalidations)

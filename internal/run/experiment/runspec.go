@@ -592,9 +592,13 @@ func newDemand(l workloads.Load, w scenario.Workload, c *client.Config) client.W
 // comparedValues returns the metrics of one run by which strategies and versions are compared. It leaves out those
 // that the run did not measure or that its settings make meaningless, such as the load on a database that no read can
 // reach. See [result.SeedMetrics.Values].
-func (p *runSpec) comparedValues(m *collect.Run, workloads []result.Workload) map[result.MetricKey]float64 {
+func (p *runSpec) comparedValues(m *collect.Run, all []result.Workload) map[result.MetricKey]float64 {
+	isCounter := func(w scenario.Workload) bool { return w.Kind == workloads.KindCounter }
 	values := map[result.MetricKey]float64{}
-	for _, c := range result.ComparedQuantities(workloads) {
+	for _, c := range result.ComparedQuantities(all) {
+		if c.Metric == metric.CounterRepeated && !slices.ContainsFunc(p.strategy.Settings.Workloads, isCounter) {
+			continue
+		}
 		if c.Topic == metric.AboutOrigin && !p.strategy.Settings.MayLoadFromOrigin() {
 			continue
 		}

@@ -254,6 +254,7 @@ func (p Price) With(caveats result.Caveats, addsCapacity bool) Price {
 func (b *Baseline) Price(s *result.Strategy) Price {
 	p := priceOf(s.Footprint(), b.strategy.Footprint(), s.Caveats)
 	p.HasCatch = p.HasCatch || s.HasCatch()
+	p.RisksData = p.RisksData || s.Cost.RepeatedIncrements > costTolerance*b.strategy.Cost.RepeatedIncrements
 	return p
 }
 

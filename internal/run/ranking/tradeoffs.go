@@ -66,6 +66,7 @@ func (c comparison) tradeOffs() []result.TradeOff {
 	add(result.LostDurability, float64(ref.Cost.Durability-s.Cost.Durability))
 	add(result.CrossSlotErrors, s.Cost.CrossSlot)
 	add(result.WritesLost, s.Cost.LostWrites)
+	add(result.RepeatedIncrements, s.Cost.RepeatedIncrements)
 	add(result.LostMessages, s.MessageLossRate())
 	return all
 }

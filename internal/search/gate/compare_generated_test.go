@@ -32,6 +32,9 @@ var harms = map[string]struct{ setup, change string }{
 	"lost_writes": {withKill, `event.e.do=partition event.e.for=2s`},
 	"buffer.lost": {`workload.c.kind=counter workload.c.key=c workload.c.rate=2k/s client.processes=1
 		event.e.at=200ms event.e.do=crash-client event.e.node=client~0`, `workload.c.flush_interval=10s`},
+	"counter.repeated": {`workload.c.kind=counter workload.c.key=c workload.c.rate=2k/s client.timeout=20ms
+		event.e.at=200ms event.e.do=stall event.e.node=primary~of~key~c event.e.block_time=60ms`,
+		`client.retries=5 client.retry_on=["TIMEOUT"]`},
 	"queue.dropped": {withJobs + `workload.jobs.protocol=stream workload.jobs.consumers=5`,
 		`workload.jobs.max_length=5`},
 	"pubsub.loss_rate": {withChat + `workload.chat.value_size=100KB node.client_output_buffer_limit_pubsub=1MB`,
