@@ -115,6 +115,8 @@ func describeRecoveryChange(c result.RecoveryChange) string {
 		switch {
 		case r.OnlyZone:
 			return "no node left"
+		case r.Hangs && c.Before.Recovered && !c.Before.Hangs:
+			return "some requests are never answered"
 		case c.ComparesOutages():
 			return "slots unserved for " + text.Seconds(r.OutageSeconds)
 		case r.LacksReplicas && !r.Unserved:

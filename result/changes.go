@@ -214,6 +214,7 @@ type Recovery struct {
 	Seconds   float64 `json:"recovery_s"`         // see [Fault.RecoveryS]
 	OnlyZone  bool    `json:"only_zone,omitzero"` // the zone holds every node, so its loss was not simulated
 
+	Hangs         bool    `json:"hangs,omitzero"`    // it recovers, but leaves requests unanswered: a worse end
 	Unserved      bool    `json:"unserved,omitzero"` // some slots are unavailable at the end of the run
 	OutageSeconds float64 `json:"outage_s"`          // longest time that a slot is unavailable
 

@@ -57,28 +57,51 @@ func (l *Lab) CompareRecoveries(ctx context.Context, versions [2]Version, tolera
 		firstSeed = v.Scenario.Seed
 	}
 	comparisons = slices.DeleteFunc(comparisons, func(c *comparison) bool { return c.all() == nil })
-	suspects, finished := slices.Clone(comparisons), 0
-	err := compare.AddSeeds(minSeeds, seeds, func(n int) (bool, error) {
-		if err := l.runSeeds(ctx, suspects, firstSeed+uint64(finished), n-finished); err != nil {
-			return false, err
+	if err := l.settle(ctx, comparisons, firstSeed, tolerance); err != nil {
+		return nil, err
+	}
+	// Clients that outlast the probes of both versions hide what comes after them. The short probes go first, because
+	// only they compare the outages, which such clients hide as well.
+	var stuck []*comparison
+	for _, c := range comparisons {
+		if c.change.NeitherRecovers() && outcomeOf(c.change.Before) == clientsStuck {
+			c.prolong()
+			stuck = append(stuck, c)
 		}
-		finished = n
-		suspects = slices.DeleteFunc(suspects, func(c *comparison) bool {
-			_, regressions := judge(c.worst[0], c.worst[1], tolerance)
-			return regressions == 0
-		})
-		return len(suspects) > 0, nil
-	})
-	if err != nil {
+	}
+	if err := l.settle(ctx, stuck, firstSeed, tolerance); err != nil {
 		return nil, err
 	}
 	var changes []result.RecoveryChange
 	for _, c := range comparisons {
-		change, _ := judge(c.worst[0], c.worst[1], tolerance)
-		change.Loss = c.loss
-		changes = append(changes, change)
+		c.change.Loss = c.loss
+		changes = append(changes, c.change)
 	}
 	return changes, nil
+}
+
+// settle sets the change of each comparison, and adds seeds to those that show a regression.
+func (l *Lab) settle(ctx context.Context, comparisons []*comparison, firstSeed uint64, tolerance float64) error {
+	if len(comparisons) == 0 {
+		return nil
+	}
+	finished := 0
+	return compare.AddSeeds(minSeeds, seeds, func(n int) (bool, error) {
+		if err := l.runSeeds(ctx, comparisons, firstSeed+uint64(finished), n-finished); err != nil {
+			return false, err
+		}
+		finished = n
+		var suspects []*comparison
+		for _, c := range comparisons {
+			var regressions int
+			c.change, regressions = judge(c.worst[0], c.worst[1], tolerance)
+			if regressions > 0 {
+				suspects = append(suspects, c)
+			}
+		}
+		comparisons = suspects
+		return len(suspects) > 0, nil
+	})
 }
 
 // healthy returns v without its own events, which would hide the outcome of a probe.
@@ -129,6 +152,17 @@ type comparison struct {
 	loss   result.Loss
 	probes [2][]Trial
 	worst  [2][]result.Recovery // by seed
+	change result.RecoveryChange
+}
+
+// prolong doubles the duration of the probes, and discards their outcomes. Rare jobs still come after their end.
+func (c *comparison) prolong() {
+	for i, probes := range c.probes {
+		for j := range probes {
+			probes[j].forecast.Duration *= 2
+		}
+		c.worst[i] = nil
+	}
 }
 
 func (c *comparison) all() []Trial { return slices.Concat(c.probes[0], c.probes[1]) }
@@ -196,6 +230,7 @@ func worstOf(results []*result.Result) result.Recovery {
 		return result.Recovery{OnlyZone: true}
 	}
 	all := []result.Recovery{{Recovered: true}} // A zone without nodes has no fault.
+	hangs := false
 	for _, r := range results {
 		run := &r.Strategies[0]
 		if f := run.Accounting.Fault; f != nil {
@@ -206,11 +241,14 @@ func worstOf(results []*result.Result) result.Recovery {
 				LacksReplicas: f.LacksReplicas,
 				OutageSeconds: run.Control.LongestOutage() / 1e6,
 			}
+			hangs = hangs || run.Errors.Kinds[result.Unanswered] > 0
 			recovery.Cause = causeOf(outcomeOf(recovery), run)
 			all = append(all, recovery)
 		}
 	}
-	return slices.MaxFunc(all, bySeverity)
+	worst := slices.MaxFunc(all, bySeverity)
+	worst.Hangs = worst.Recovered && hangs
+	return worst
 }
 
 // causeOf returns the diagnostic of run that explains its outcome, or nil. The run's leading diagnostic may be about
@@ -223,8 +261,13 @@ func causeOf(o outcome, run *result.Strategy) *result.Diagnostic {
 	case replicasLacking:
 		return cmp.Or(run.Diagnostic(result.Info, rule.TooFewReplicas), run.Cause())
 	case clientsStuck:
-		lasting := run.Diagnostic(result.Minor, rule.StaleSlotMap, rule.OldAddress, rule.TooFewReplicas)
-		return cmp.Or(lasting, run.Cause())
+		lasting := []result.Rule{rule.StaleSlotMap, rule.OldAddress, rule.TooFewReplicas}
+		for i, d := range run.Diagnostics {
+			if d.Period.Ongoing && slices.Contains(lasting, d.Rule) {
+				return &run.Diagnostics[i]
+			}
+		}
+		return cmp.Or(run.Diagnostic(result.Minor, lasting...), run.Cause())
 	}
 	return run.Cause()
 }
@@ -235,6 +278,7 @@ type outcome int
 // Outcomes, from best to worst.
 const (
 	recovered outcome = iota
+	requestsHang
 	clientsStuck
 	replicasLacking
 	slotsUnserved
@@ -243,6 +287,8 @@ const (
 
 func outcomeOf(r result.Recovery) outcome {
 	switch {
+	case r.Hangs:
+		return requestsHang
 	case r.Recovered:
 		return recovered
 	case r.OnlyZone:
@@ -270,7 +316,7 @@ func timeNeeded(r result.Recovery) float64 {
 
 // hasWorseOutcome reports whether after ends in a worse state, and not merely because its run is shorter.
 func hasWorseOutcome(after, before result.Recovery) bool {
-	return outcomeOf(after) > outcomeOf(before) && (after.OnlyZone || after.Seconds > timeNeeded(before))
+	return outcomeOf(after) > outcomeOf(before) && (after.OnlyZone || after.Hangs || after.Seconds > timeNeeded(before))
 }
 
 // isSlower reports whether after takes longer to recover by more than the tolerance. If clients outlast the

@@ -4,8 +4,10 @@ import (
 	"context"
 	"testing"
 
+	"hotslot/internal/rule"
 	"hotslot/internal/run/experiment"
 	"hotslot/internal/scenario"
+	"hotslot/internal/testutil/tier"
 	"hotslot/result"
 )
 
@@ -84,5 +86,32 @@ func TestGridHasNoRecoveries(t *testing.T) {
 workload.w = { kind = "counter", key = "k", rate = "1k/s" }`)}
 	if got, err := New(Options{}).CompareRecoveries(t.Context(), [2]Version{grid, grid}, 0); got != nil || err != nil {
 		t.Errorf("got %v, %v", got, err)
+	}
+}
+
+// By default, go-redis reloads its slot map only after the first probes have ended.
+func TestRegressionsBehindASlowClient(t *testing.T) {
+	tier.Slow(t)
+	const base = `cluster = { replicas = 1, node_timeout = "5s" }
+client.library = "go-redis"
+workload.w = { kind = "keys", keys = ["k"], rate = "50/s", mix = { get = 0.8, set = 0.2 } }
+`
+	l := New(Options{})
+	for change, wantFailure := range map[string]bool{
+		"node.min_replicas_to_write = 1": true,
+		"client.timeout = 0":             true,
+		"node.repl_backlog_size = '8MB'": false,
+	} {
+		versions := [2]Version{{Scenario: parse(t, base)}, {Scenario: parse(t, base+change)}}
+		changes, err := l.CompareRecoveries(t.Context(), versions, 0)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if got := changes[len(changes)-1]; got.Fails != wantFailure || got.Warns() || got.NeitherRecovers() {
+			t.Errorf("%s: got %+v", change, got)
+		}
+		if got := changes[0].After; !got.Recovered && got.Cause.Rule != rule.TooFewReplicas {
+			t.Errorf("%s: blames %s, which has ended", change, got.Cause.Rule)
+		}
 	}
 }

@@ -273,7 +273,7 @@ func (a *advisor) compareRecoveries(c *Candidate, runs *result.Retest) (failure 
 		}
 		switch {
 		case !change.Fails:
-		case !change.After.Recovered:
+		case !change.After.Recovered, change.After.Hangs && !change.Before.Hangs:
 			c.stuckOn = change.After.Cause
 			return "does not recover from " + lossNames[change.Loss], nil
 		case slower == "":

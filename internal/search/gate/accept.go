@@ -343,6 +343,9 @@ func recoveryChanges(s *result.StrategyChanges) (all []change) {
 		name := "recovery from " + string(r.Loss) + " loss"
 		effect := "no recovery from the loss of a " + string(r.Loss)
 		switch {
+		case r.After.Hangs && !r.Before.Hangs:
+			outcome.words = "some requests are never answered"
+			effect = "unanswered requests after the loss of a " + string(r.Loss)
 		case r.After.Recovered:
 			effect = fmt.Sprintf("recovery from the loss of a %s takes %s", r.Loss, outcome)
 		case r.ComparesOutages():
