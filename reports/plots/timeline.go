@@ -315,6 +315,10 @@ func (r *run) resourceColumns(timelines []timeline, p99 reports.Goal) (columns [
 	fillsLink := func(t timeline) bool { return t.Series.NIC != nil && t.limitedByBandwidth() }
 	if slices.ContainsFunc(timelines, fillsLink) {
 		notes += " Bandwidth is the peak use of any node's link, after the warm-up."
+		canBurst := func(n result.Node) bool { return n.BaselineLoad > 0 }
+		if slices.ContainsFunc(timelines, func(t timeline) bool { return slices.ContainsFunc(t.Nodes, canBurst) }) {
+			notes += " While a node has burst credit, 100% is its burst bandwidth."
+		}
 		columns = append(columns, column{
 			heading: "Bandwidth",
 			axis:    percent,
