@@ -200,3 +200,17 @@ func (s Spec) FirstParts(primaries int) (key string, parts []string) {
 	}
 	return string(n.appendKey(nil, selected)), parts
 }
+
+// PartsOf is like [Spec.FirstParts] for the named key. It returns nil unless s splits or copies that key.
+func (s *Spec) PartsOf(name string, primaries int) []string {
+	l := s.layout()
+	if l.perKey == 1 {
+		return nil
+	}
+	if key, ok := s.finder()(name); !ok || !l.has(key) {
+		return nil
+	}
+	alone := Spec{KeyList: []string{name}, followed: &layout{l.storage, selection{leading: math.MaxInt}}}
+	_, parts := alone.FirstParts(primaries)
+	return parts
+}

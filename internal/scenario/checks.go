@@ -58,6 +58,9 @@ func (b *binder) check(tree *value, s *Settings) {
 	b.checkWorkloads(tree, s)
 	b.checkEvents(tree, s)
 	b.checkSize(tree, s)
+	if len(b.errs) == 0 {
+		moveParts(tree.at("event"), s)
+	}
 }
 
 func (b *binder) checkCluster(tree *value, s *Settings) {

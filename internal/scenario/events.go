@@ -47,7 +47,7 @@ type eventTable struct {
 	// The tagged fields of the event are the settings that need no conversion.
 	fault.Event
 
-	Key               string             `toml:"key" about:"selects the slot that contains this key; an alternative to slots"`
+	Key               string             `toml:"key" about:"selects the slot that contains this key, and for move-slots also those of its shards or copies; an alternative to slots"`
 	Count             int                `toml:"count" range:"1 to 16384" about:"number of slots to migrate: in total for reshard, per new node for scale-out, at most for move-hot-slots"`
 	Replicas          []fault.Selector   `toml:"replicas" about:"nodes that join as replicas of the new primaries, such as \"added 1\""`
 	Weights           map[string]float64 `toml:"weights" upstream:"--cluster-weight" about:"relative node weights, such as { \"primary 0\" = 2 }; unlisted nodes have weight 1"`

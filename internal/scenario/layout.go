@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"hotslot/result"
+	"hotslot/sim/fault"
 	"hotslot/sim/slots"
 	"hotslot/workloads"
 )
@@ -40,6 +41,34 @@ func (b *binder) shareLayouts(all *value, s *Settings) {
 				w.Follows = source.Name
 			}
 			w.Spec = follower
+		}
+	}
+}
+
+// moveParts makes each event that moves a split or copied key move the slots of its parts too. The events' tables
+// are in all.
+func moveParts(all *value, s *Settings) {
+	for i := range s.Events {
+		e := &s.Events[i]
+		t := all.at(e.Name)
+		if e.Do != fault.DoMoveSlots || !t.has("key") {
+			continue
+		}
+		key, _ := t.get("key").data.(string)
+		var used []slots.Slot
+		for j := range s.Workloads {
+			for _, part := range s.Workloads[j].PartsOf(key, s.Cluster.Primaries) {
+				used = append(used, slots.Of(part))
+			}
+		}
+		if used == nil {
+			continue
+		}
+		used = append(used, slots.Of(key)) // Other keys may share its hash tag.
+		slices.Sort(used)
+		e.Ranges = nil
+		for _, slot := range slices.Compact(used) {
+			e.Ranges = append(e.Ranges, slots.Range{First: slot, Last: slot})
 		}
 	}
 }

@@ -61,6 +61,9 @@ func NewBaseline(base *result.Strategy, others ...*result.Strategy) *Baseline {
 func (b *Baseline) Assess(s *result.Strategy) {
 	s.Indicator = result.Number(Measure(s, b.Indicator.Metric))
 	s.TradeOffs = comparison{s, b.strategy}.tradeOffs()
+	if len(s.OtherQuestion) == 0 {
+		s.OtherQuestion = comparison{s, b.strategy}.skippedMigration()
+	}
 	s.Improves = canWin(s.OtherQuestion, s.Caveats) && b.Improves(s, b.strategy)
 }
 

@@ -53,6 +53,18 @@ func (c comparison) skippedWork() (all []result.TradeOff) {
 	return all
 }
 
+// skippedMigration returns a migration of the baseline as turned off, if those of the strategy find no slot to move.
+// The settings do not show that, because it depends on who owns the slots at the time.
+func (c comparison) skippedMigration() []result.TradeOff {
+	hasWork := func(m result.Migration) bool { return m.SlotsPlanned.Mean > 0 || m.SeedsCompleted < m.Seeds }
+	was, is := c.ref.Migrations, c.s.Migrations
+	i := slices.IndexFunc(was, hasWork)
+	if i < 0 || len(is) == 0 || slices.ContainsFunc(is, hasWork) {
+		return nil
+	}
+	return []result.TradeOff{{Kind: result.EventOff, Subject: was[i].Event}}
+}
+
 // hasOtherLoad reports whether the strategy asks another question about the named workload.
 func (c comparison) hasOtherLoad(workload string) bool {
 	return slices.ContainsFunc(c.s.OtherQuestion, func(t result.TradeOff) bool {
