@@ -506,14 +506,15 @@ strategy = { today = {}, three.workload.jobs.consumers = 3 }`,
 workload.one = { kind = "keys", keys = "{b}:%d", count = 10, rate = "550/s", value_size = 100, mix = { get = 1 } }
 workload.two = { kind = "keys", keys = "{t51}:%d", count = 10, rate = "550/s", value_size = 100, mix = { get = 1 } }`,
 		set: withMemory("1.5MB", "workload.app.rate=60/s"), says: []string{"5 shards once the load has fallen"}},
-	// The hot key overloads its node today. Small nodes would not help with that, and could hold under half of the data.
+	// The hot key overloads its node today. Small nodes would not help, and could hold under half of the data.
 	{name: "one miss does not excuse another", options: Options{Load: 0.3, Data: 0.1}, plan: "3+1 of small", text: `
 node_types.small = { memory = "1MB", price = "$50/month" }
 node_types.large = { memory = "8MB", price = "$200/month" }
-workload.hot = { kind = "keys", purpose = "cache", keys = ["h"], rate = "950/s", value_size = 10 }`,
+workload.hot = { kind = "keys", purpose = "cache", keys = ["h"], rate = "9500/s", value_size = 10 }`,
 		set: []string{"node.type=large", `prices={ machine = "" }`, "node.maxmemory_policy=allkeys-lru",
-			"workload.app.purpose=cache", "workload.app.value_size=2000", "workload.app.rate=200/s",
-			`slo=["p99 < 100ms", "hit_rate > 99%", "recovery_time < 10s"]`},
+			"node.costs.speed=0.1", "workload.app.purpose=cache", "workload.app.count=10000",
+			"workload.app.value_size=1000", "workload.app.rate=1k/s", "workload.app.mix={ get = 0.9, set = 0.1 }",
+			`slo=["p99 < 5ms", "hit_rate > 99%", "recovery_time < 10s"]`},
 		says: []string{"3 shards of small once demand has fallen"}},
 	// Three large nodes would be at 170% of CPU today, and nine small ones at 111% of memory afterward.
 	{name: "data must wait for the load to fall", options: Options{Load: 0.3, Data: 2}, plan: "3+1 of large",
