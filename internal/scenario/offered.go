@@ -258,14 +258,11 @@ func (s *Settings) BusiestTime() time.Duration {
 
 // FinalWindow returns the last tenth of the measured interval, or the part of it that follows the last step. Its
 // traffic may go on after the run. FinalWindow returns false if the whole interval is the better guide: if nothing
-// changes in it, if the load keeps turning on and off, or if there is too little burst credit to hide an overload.
+// changes in it, or if there is too little burst credit to hide an overload.
 func (s *Settings) FinalWindow() (sim.Window, bool) {
 	end := sim.Time(s.Warmup + s.Duration)
 	final := sim.Window{From: end.Add(-s.Duration / 10), To: end}
 	for _, w := range s.Workloads {
-		if w.OnOff != nil {
-			return sim.Window{}, false
-		}
 		for _, step := range w.Steps {
 			final.From = max(final.From, sim.Time(step.At))
 		}

@@ -44,8 +44,8 @@ func (r *Run) unfinished() (all []result.Unfinished) {
 	return slices.Concat(all, r.unsentCommands(), r.drainingCredit())
 }
 
-// drainingCredit returns the burst credit if some node ends the run above its baseline bandwidth, although its mean
-// is below. Only a longer run can tell a lasting overload from a backlog or a resync.
+// drainingCredit returns the burst credit if some node ends the run above both its baseline bandwidth and its own
+// mean. Only a longer run can tell a lasting overload from a backlog or a resync.
 func (r *Run) drainingCredit() []result.Unfinished {
 	const longest = 4 // further time to ask for, as a multiple of the measured interval
 	window := r.cl.Config.FinalWindow
@@ -56,11 +56,14 @@ func (r *Run) drainingCredit() []result.Unfinished {
 	finals := loads.each(loads.baselineLoad)
 	final := slices.Max(finals)
 	mean := r.nodes.baselineLoad(slices.Index(finals, final))
-	if final <= 1 || mean > 1 {
+	if final <= max(1, mean) {
 		return nil
 	}
-	further := float64(MeasuredSeconds(r.cl) * min(longest, (1-mean)/(final-1))) // until the mean is at the baseline
-	until := spare * (seconds(r.cl.Span.To) + further)
+	further := float64(longest)
+	if mean < 1 { // The default limit is decided once the mean has reached the baseline.
+		further = min(further, (1-mean)/(final-1))
+	}
+	until := spare * (seconds(r.cl.Span.To) + float64(further*MeasuredSeconds(r.cl)))
 	return []result.Unfinished{{Subject: result.Ref{Kind: result.CreditRef}, UntilS: until, Share: final}}
 }
 
