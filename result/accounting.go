@@ -60,8 +60,8 @@ type Unfinished struct {
 	Subject Ref     `json:"subject"`
 	UntilS  float64 `json:"until_s" seeds:"max"`          // time since the start of the run that it is likely to need
 	CostUs  float64 `json:"cost_us,omitzero" seeds:"max"` // least latency of a command that was never sent
-	// For a CreditRef, Share is the final use of the baseline bandwidth. For a WritesRef, it is the most reads that
-	// the writes can make stale, and AgeUs is for how long.
+	// For a CreditRef, Share is the final use of the baseline bandwidth. For a WritesRef, it is the highest share of
+	// stale reads that the writes can lead to, and AgeUs is their highest age.
 	Share float64 `json:"share,omitzero" seeds:"max"`
 	AgeUs float64 `json:"age_us,omitzero" seeds:"max"`
 }

@@ -2,6 +2,7 @@ package scenario
 
 import (
 	"cmp"
+	"math"
 	"slices"
 	"time"
 
@@ -67,12 +68,12 @@ func (s *Settings) unseenWriter(w *Workload) *Workload {
 	return nil
 }
 
-// StaleTime returns how long the caches that w reads through can keep a value after it was overwritten, for a mean TTL
-// with its full jitter. Caches that are invalidated do not count.
+// StaleTime returns how long the caches that w reads through can keep a value after it was overwritten, at most.
+// Caches that are invalidated do not count.
 func (s *Settings) StaleTime(w *Workload) (total time.Duration) {
 	for _, c := range []*cache.Config{s.CacheOf(w), &s.Proxy.Cache} {
 		if c.Entries > 0 && !c.Tracks() && w.ReadShare() > 0 {
-			ttl := min(cmp.Or(c.TTL.Mean(), maxRunTime), maxRunTime)
+			ttl := min(cmp.Or(c.TTL.At(math.MaxUint64), maxRunTime), maxRunTime)
 			total += time.Duration(float64(ttl)*(1+c.Jitter)) + min(c.StaleFor, maxRunTime)
 		}
 	}

@@ -43,7 +43,7 @@ func (p *runSpec) checkStart(ctx context.Context, seed uint64, m *collect.Run, o
 		out.Accounting.Unfinished = append(out.Accounting.Unfinished, unflushed(&p.strategy.Settings)...)
 	}
 	out.Accounting.Unfinished = append(out.Accounting.Unfinished, unexpired(&p.strategy.Settings)...)
-	out.Accounting.Unfinished = append(out.Accounting.Unfinished, rarelyWritten(&p.strategy.Settings)...)
+	out.Accounting.Unfinished = append(out.Accounting.Unfinished, rarelyWritten(&p.strategy.Settings, out)...)
 	if startsFull && rerun == nil {
 		u = &result.Unsettled{Effect: result.CachesStartFull}
 	}
@@ -97,7 +97,7 @@ func unexpired(s *scenario.Settings) []result.Unfinished {
 }
 
 // rarelyWritten returns the workloads whose cached keys get too few writes in a run of s to show their stale reads.
-func rarelyWritten(s *scenario.Settings) (all []result.Unfinished) {
+func rarelyWritten(s *scenario.Settings, run *sample) (all []result.Unfinished) {
 	const writes = 10 // to expect in a run that is long enough
 	for i := range s.Workloads {
 		w := &s.Workloads[i]
@@ -106,10 +106,11 @@ func rarelyWritten(s *scenario.Settings) (all []result.Unfinished) {
 			continue
 		}
 		if rate := s.OverwriteRate(w); rate > 0 && writes/rate > s.Duration.Seconds() {
+			measured := max(run.Cost.StaleRate, run.Workloads[i].StaleRate)
 			all = append(all, result.Unfinished{
 				Subject: result.Ref{Kind: result.WritesRef, Name: w.Name},
 				UntilS:  s.Warmup.Seconds() + writes/rate,
-				Share:   min(1, rate*stale.Seconds()),
+				Share:   min(1, measured+float64(rate*stale.Seconds())),
 				AgeUs:   float64(stale.Microseconds()),
 			})
 		}
