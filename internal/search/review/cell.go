@@ -8,6 +8,7 @@ import (
 	"hotslot/internal/metric"
 	"hotslot/internal/patch"
 	"hotslot/internal/run/lab"
+	"hotslot/internal/run/ranking"
 	"hotslot/internal/scenario"
 	"hotslot/internal/search/capacity"
 	"hotslot/result"
@@ -76,6 +77,20 @@ func (c *cell) rejectsWrites() bool {
 
 // isServing reports whether the cluster of c does all of its work in normal operation.
 func (c *cell) isServing() bool { return !c.checks[0].Strategy.Overloaded && !c.rejectsWrites() }
+
+// missesNoMoreThan reports whether other misses each limit that c does not meet, by at least as much. Limits on
+// headroom do not count.
+func (c *cell) missesNoMoreThan(other *cell) bool {
+	ours, theirs := c.checks.Deciding(), other.checks.Deciding()
+	return !slices.ContainsFunc(ours.SLO.Thresholds, func(t result.Threshold) bool {
+		if t.Verdict == result.Pass || t.Resource() != "" {
+			return false
+		}
+		same := theirs.SLO.Find(t.Quantity)
+		return same == nil || same.Verdict != result.Fail ||
+			ranking.Excess(ours.Strategy, &t) > ranking.Excess(theirs.Strategy, same)
+	})
+}
 
 // breaksDown reports whether c misses a limit that is about more than headroom.
 func (c *cell) breaksDown() bool {

@@ -98,7 +98,7 @@ func (r *reviewer) waits(s stage) bool {
 	if c == nil || !c.isPlain() || !r.mayStartEarly(s) {
 		return true
 	}
-	isNoWorse := r.baseline.hasMissed() && r.isNoWorseThanToday(c.use) && !c.breaksDown()
+	isNoWorse := r.baseline.hasMissed() && r.isNoWorseThanToday(c.use) && c.missesNoMoreThan(r.baseline)
 	return c.verdict() != result.Pass && !isNoWorse
 }
 

@@ -506,6 +506,11 @@ strategy = { today = {}, three.workload.jobs.consumers = 3 }`,
 workload.one = { kind = "keys", keys = "{b}:%d", count = 10, rate = "550/s", value_size = 100, mix = { get = 1 } }
 workload.two = { kind = "keys", keys = "{t51}:%d", count = 10, rate = "550/s", value_size = 100, mix = { get = 1 } }`,
 		set: withMemory("1.5MB", "workload.app.rate=60/s"), says: []string{"5 shards once the load has fallen"}},
+	// Five shards end today's overload, although they meet the P99 only at the lower load.
+	{name: "relief does not wait for the load to fall", options: Options{Load: 0.7}, plan: "5+1",
+		set: []string{"node.costs.speed=0.02", "workload.app.count=10000", "workload.app.rate=7k/s",
+			`slo=["p99 < 6ms", "recovery_time < 10s"]`},
+		says: []string{"Go to 5 shards now"}},
 	// The hot key overloads its node today. Small nodes would not help, and could hold under half of the data.
 	{name: "one miss does not excuse another", options: Options{Load: 0.3, Data: 0.1}, plan: "3+1 of small", text: `
 node_types.small = { memory = "1MB", price = "$50/month" }
