@@ -216,11 +216,13 @@ func (c *Candidate) laterLimits() (all []laterLimit) {
 }
 
 // findMovedProblem checks whether c only postpones the problem, given its rerun s. It describes the failure if s is
-// clearly worse in a later period than both c in the first period and the original strategy in the later one.
+// clearly worse in a later period than both c in the first period and the original strategy in the later one. If it is
+// worse only than the latter, c gets a caveat.
 func (a *advisor) findMovedProblem(c *Candidate, s *result.Strategy, later []laterLimit) (failure string, err error) {
+	spreadsTo := ""
 	for _, l := range later {
 		miss := excess(s, l.Quantity)
-		if !isGreaterMiss(miss, excess(c.Result, l.first)) {
+		if miss <= 1 {
 			continue
 		}
 		// The lab makes this run only once, for all periods and for all options with the same limits.
@@ -230,9 +232,17 @@ func (a *advisor) findMovedProblem(c *Candidate, s *result.Strategy, later []lat
 		}
 		was := &r.Strategies[0]
 		wasBetter := ranking.Objective(s.SLO.Find(l.Quantity), s, was) == result.IsBetter
-		if wasBetter && isGreaterMiss(miss, excess(was, l.Quantity)) {
-			return "only moves the problem to the time" + result.Quantity{Window: l.Quantity.Window}.When(), nil
+		if !wasBetter || !isGreaterMiss(miss, excess(was, l.Quantity)) {
+			continue
 		}
+		period := "the time" + result.Quantity{Window: l.Quantity.Window}.When()
+		if isGreaterMiss(miss, excess(c.Result, l.first)) {
+			return "only moves the problem to " + period, nil
+		}
+		spreadsTo = cmp.Or(spreadsTo, period)
+	}
+	if spreadsTo != "" {
+		c.addCaveat(condition("spreads the problem to " + spreadsTo))
 	}
 	return "", nil
 }

@@ -147,6 +147,8 @@ func TestOptionIsJudgedInLaterPeriods(t *testing.T) {
 	const (
 		moved = "Has: io-threads caveat: only moves the problem.*\nLacks: recommended .*"
 		holds = "Has: recommended io-threads .*"
+
+		spreads = "\nHas: io-threads caveat: .*spreads the problem to the time from 2s to 3s.*"
 	)
 	text := strings.Replace(writes, "p99 <", "p99 from 1s to 2s <", 1)
 	for name, test := range map[string]struct {
@@ -156,7 +158,7 @@ func TestOptionIsJudgedInLaterPeriods(t *testing.T) {
 	}{
 		"cure":                       {outcome{p99: ms}, ms, holds},
 		"cure that moves the spike":  {outcome{p99: ms, laterP99: 100 * ms}, ms, moved},
-		"relief":                     {outcome{p99: 20 * ms, laterP99: 25 * ms}, ms, holds},
+		"relief":                     {outcome{p99: 20 * ms, laterP99: 25 * ms}, ms, holds + spreads},
 		"relief that moves it":       {outcome{p99: 20 * ms, laterP99: 100 * ms}, ms, moved},
 		"unrelated later miss":       {outcome{p99: ms, laterP99: 30 * ms}, 20 * ms, holds},
 		"spike moves to a mild miss": {outcome{p99: ms, laterP99: 100 * ms}, 11 * ms, moved},
