@@ -1,6 +1,7 @@
 package review
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"slices"
@@ -78,18 +79,23 @@ func (c *cell) rejectsWrites() bool {
 // isServing reports whether the cluster of c does all of its work in normal operation.
 func (c *cell) isServing() bool { return !c.checks[0].Strategy.Overloaded && !c.rejectsWrites() }
 
-// missesNoMoreThan reports whether other misses each limit that c does not meet, by at least as much. Limits on
-// headroom do not count.
+// missesNoMoreThan reports whether, for each limit that a run of c does not meet, the same kind of run of other misses
+// it by at least as much. Limits on headroom do not count.
 func (c *cell) missesNoMoreThan(other *cell) bool {
-	ours, theirs := c.checks.Deciding(), other.checks.Deciding()
-	return !slices.ContainsFunc(ours.SLO.Thresholds, func(t result.Threshold) bool {
-		if t.Verdict == result.Pass || t.Resource() != "" {
-			return false
+	for _, ours := range c.checks {
+		theirs := cmp.Or(other.checks.Find(ours.Kind), new(result.Check))
+		for _, t := range ours.SLO.Thresholds {
+			if t.Verdict == result.Pass || t.Resource() != "" {
+				continue
+			}
+			same := theirs.SLO.Find(t.Quantity)
+			if same == nil || same.Verdict != result.Fail ||
+				ranking.Excess(ours.Strategy, &t) > ranking.Excess(theirs.Strategy, same) {
+				return false
+			}
 		}
-		same := theirs.SLO.Find(t.Quantity)
-		return same == nil || same.Verdict != result.Fail ||
-			ranking.Excess(ours.Strategy, &t) > ranking.Excess(theirs.Strategy, same)
-	})
+	}
+	return true
 }
 
 // breaksDown reports whether c misses a limit that is about more than headroom.

@@ -909,3 +909,20 @@ func TestMeanLoad(t *testing.T) {
 		}
 	}
 }
+
+// Today's cluster misses only with a zone down. At today's load, the slow nodes would miss the P99 even without that.
+func TestMissWithAZoneDownExcusesNoOther(t *testing.T) {
+	tier.Slow(t)
+	c := reviewCase{options: Options{Load: 0.6}, plan: "3+2 of slow", says: []string{"each once demand has fallen"}}
+	c.run(t, `
+duration = "2s"
+warmup = "200ms"
+slo = ["p99 < 11ms", "recovery_time < 30s"]
+cluster = { primaries = 3, replicas = 1, zones = 3, node_timeout = "1s" }
+node = { type = "fast", costs = { profile = "round-100k", speed = 0.02 } }
+node_types.slow = { memory = "8MB", speed = 0.53, price = "$20/month" }
+node_types.fast = { memory = "8MB", speed = 1, price = "$200/month" }
+client = { processes = 10, read_from = "any" }
+workload.app = { kind = "keys", keys = "app:%d", count = 10000, rate = "7k/s" }
+`)
+}
