@@ -98,8 +98,11 @@ func (r *reviewer) waits(s stage) bool {
 	if c == nil || !c.isPlain() || !r.mayStartEarly(s) {
 		return true
 	}
+	// The runs of a cell stop at the first miss, so they cannot show that other nodes are no worse in a snapshot.
+	isMoreOfTheSame := s.approach == r.today.approach && s.layout == nil && s.machine == r.today.machine &&
+		s.shards > r.today.shards && s.replicaCount() >= r.today.replicaCount()
 	isNoWorse := r.baseline.hasMissed() && r.isNoWorseThanToday(c.use) && c.missesNoMoreThan(r.baseline)
-	return c.verdict() != result.Pass && !isNoWorse
+	return c.verdict() != result.Pass && (!isMoreOfTheSame || !isNoWorse)
 }
 
 // byName returns the amounts in u that are not 0.

@@ -926,3 +926,23 @@ client = { processes = 10, read_from = "any" }
 workload.app = { kind = "keys", keys = "app:%d", count = 10000, rate = "7k/s" }
 `)
 }
+
+// Both node types lack headroom at today's load, but a snapshot overloads only the one with a single core.
+func TestOtherNodesMustPassToStartEarly(t *testing.T) {
+	tier.Slow(t)
+	c := reviewCase{options: Options{Load: 0.4}, plan: "3+1 of one", says: []string{"of one once demand has fallen"}}
+	c.run(t, `
+duration = "2s"
+warmup = "200ms"
+cluster = { primaries = 3, replicas = 1, zones = 3, node_timeout = "1s" }
+node.costs = { profile = "round-100k", speed = 0.02 }
+node_types.one = { memory = "8GB", cores = 1, speed = 1.03, price = "$20/month" }
+node_types.four = { memory = "8GB", cores = 4, speed = 1, price = "$200/month" }
+node.type = "four"
+node.save = "3600 1"
+slo = ["p99 < 50ms", "recovery_time < 30s"]
+client.processes = 10
+workload.app = { kind = "keys", keys = "app:%d", count = 10000, rate = "4.6k/s", mix = { get = 0.95, set = 0.05 } }
+workload.big = { kind = "keys", keys = "big:%d", count = 100000, value_size = 20000, rate = "1/s" }
+`)
+}
