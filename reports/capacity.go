@@ -48,7 +48,7 @@ func NameBottleneck(c *result.StrategyCapacity) string {
 		return ExplainLimit(c)
 	}
 	d := l.Cause()
-	if d == nil || len(l.Strategy.Uncovered) > 0 {
+	if d == nil || len(l.Strategy.Uncovered) > 0 || endsTooEarly(l.Strategy) {
 		return ExplainLimit(c)
 	}
 	nodes, where := d.Refs(result.NodeRef), ""
@@ -84,6 +84,8 @@ func ExplainLimit(c *result.StrategyCapacity) string {
 	switch {
 	case s == nil:
 		return ""
+	case endsTooEarly(s):
+		return "Not found: the run " + describeVerdict(&s.SLO)
 	case t != nil && t.Quantity.Metric == metric.MemoryNeeded:
 		return fmt.Sprintf("The fullest primary needs %.1f%% of maxmemory", 100*s.Cost.MemoryNeeded)
 	case c.Limit.Unattainable():
@@ -101,6 +103,11 @@ func ExplainLimit(c *result.StrategyCapacity) string {
 		return fmt.Sprintf("The busiest node is %s, at %s CPU", s.Label(n.ID), text.Percent(n.Utilization))
 	}
 	return ""
+}
+
+// endsTooEarly reports whether s meets every limit, but has no verdict because something is unfinished.
+func endsTooEarly(s *result.Strategy) bool {
+	return len(s.SLO.Unfinished) > 0 && len(s.SLO.With(result.Pass)) == len(s.SLO.Thresholds)
 }
 
 // Capacity returns the report on a capacity search.
