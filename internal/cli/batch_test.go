@@ -325,7 +325,8 @@ func TestSomeStrategiesTooLarge(t *testing.T) {
 
 // hanging is a scenario in which about 3 million operations wait for a silent primary.
 const hanging = `
-duration   = "60s"
+duration   = "61s"
+warmup     = "0s"
 seeds      = 1
 client     = { library = "lettuce" }
 workload.w = { kind = "keys", keys = "k:%d", count = 1000, rate = "150k/s" }
