@@ -11,7 +11,7 @@ import (
 )
 
 const (
-	// downloadsMarker is the place on the front page for the files of a release.
+	// downloadsMarker marks where the table of downloads goes on the front page.
 	downloadsMarker = "<!-- downloads -->"
 	downloadsDir    = "download"
 	checksumsFile   = "checksums.txt"
@@ -35,7 +35,7 @@ which systems have been tested.
 `
 
 // addDownloads adds the files that GoReleaser has written to dist, and lists them on the front page. It returns an
-// error if a checksum is wrong, or if the release is not of the given commit and so may disagree with the site.
+// error if a checksum is wrong, or if the release was not built from the given commit.
 func (s site) addDownloads(dist fs.FS, commit string) error {
 	version, err := releasedVersion(dist, commit)
 	if err != nil {

@@ -48,7 +48,7 @@ func (s *Settings) movesExtraData(e *fault.Event) bool {
 	return s.Cluster.ExtraData > 0 && e.MovesSlots()
 }
 
-// unseenWrites returns the writes that could make q worse, but that the readers of their keys do not notice in a run.
+// unseenWrites returns the writes that could make q worse but are invisible to readers in the simulation.
 // It returns the zero value if there are none. Such writes cause stale reads. If they invalidate cached values, they
 // also add to the load, and so to the latency of every workload.
 func (s *Settings) unseenWrites(q result.Quantity) result.Omission {

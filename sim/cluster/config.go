@@ -44,7 +44,8 @@ type Config struct {
 	// Windows lists the periods for which counters are kept apart from those of the measured period. They may overlap,
 	// and must end with that period at the latest. They do not affect the simulation.
 	Windows []sim.Window
-	// FinalWindow, unless it is zero, is the one of Windows whose traffic may go on after the run.
+	// FinalWindow is the last part of the run, in which nodes are checked for draining burst credit.
+	// It must be zero or an element of Windows.
 	FinalWindow sim.Window
 	// StopAt, if positive, ends the run early. Up to that time, the run is identical to a
 	// full-length one.

@@ -53,7 +53,7 @@ func (c comparison) skippedWork() (all []result.TradeOff) {
 	return all
 }
 
-// skippedMigration returns a migration of the baseline as turned off, if those of the strategy find no slot to move.
+// skippedMigration returns an EventOff trade-off if the baseline moves slots but the strategy's migrations move none.
 // The settings do not show that, because it depends on who owns the slots at the time.
 func (c comparison) skippedMigration() []result.TradeOff {
 	hasWork := func(m result.Migration) bool { return m.SlotsPlanned.Mean > 0 || m.SeedsCompleted < m.Seeds }

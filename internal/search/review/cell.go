@@ -79,8 +79,8 @@ func (c *cell) rejectsWrites() bool {
 // isServing reports whether the cluster of c does all of its work in normal operation.
 func (c *cell) isServing() bool { return !c.checks[0].Strategy.Overloaded && !c.rejectsWrites() }
 
-// missesNoMoreThan reports whether, for each limit that a run of c does not meet, the same kind of run of other misses
-// it by at least as much. Limits on headroom do not count.
+// missesNoMoreThan reports whether every limit that c fails to meet is also missed by other, by at least as much.
+// It compares runs of the same kind, and ignores limits on headroom.
 func (c *cell) missesNoMoreThan(other *cell) bool {
 	for _, ours := range c.checks {
 		theirs := cmp.Or(other.checks.Find(ours.Kind), new(result.Check))
