@@ -18,6 +18,7 @@ type KeySet struct {
 	position []uint16    // index into slots plus 1, or 0 if not split; allocated on first use
 	whole    slots.Set   // unsplit slots for which all keys are present
 	initial  slots.Set   // slots that seeded the set
+	erased   *KeySet     // what the set held when it was last erased, or nil; never modified, so copies share it
 }
 
 // slotKeys records which keys of a split slot are present.

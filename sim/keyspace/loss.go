@@ -81,7 +81,23 @@ func (db *DB) Replace(keys KeySet, l LossCause) {
 // Erase removes all keys, as when the process restarts without its data.
 func (db *DB) Erase() {
 	db.SetUnsimulated(Amount{})
-	db.Replace(newKeySet(db.Index, slots.None), Erased)
+	empty := newKeySet(db.Index, slots.None)
+	empty.erased = new(db.keys)
+	db.Replace(empty, Erased)
 	db.RebuildMemory()
 	db.ResetTable()
+}
+
+// ErasedKeys calls yield, perhaps more than once, for each key that [DB.Erase] has removed from the node's data, even
+// if it has been written again. That history belongs to the data, so a full resync replaces it with the primary's.
+func (db *DB) ErasedKeys(yield func(wire.Key) bool) {
+	for had := db.keys.erased; had != nil; had = had.erased {
+		for slot := range had.occupied {
+			for rank, key := range db.Index.KeysIn(slot) {
+				if had.hasNth(slot, rank) && !yield(key) {
+					return
+				}
+			}
+		}
+	}
 }

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"hotslot/result"
+	"hotslot/sim"
 	"hotslot/sim/checker"
 	"hotslot/sim/cluster"
 	"hotslot/sim/keyspace"
@@ -156,9 +157,10 @@ func (ks *keyStats) missing(reason string) float64 {
 
 // wiped returns the number of wiped keys that must be kept, at the full size of any sampled key space.
 func (ks *keyStats) wiped() (keys float64) {
+	erased := ks.erased()
 	for _, set := range ks.cl.Config.KeySets {
 		for key := set.First; set.MustBeKept && key < set.End; key++ {
-			if ks.isWiped(key) {
+			if erased.Has(key) || ks.hasVanished(key) {
 				keys += ks.cl.Keys.WeightOf(key)
 			}
 		}
@@ -166,9 +168,22 @@ func (ks *keyStats) wiped() (keys float64) {
 	return math.Round(keys)
 }
 
-// isWiped reports whether key should have existed throughout the run, but its slot is served without it. A newer key
-// may be among the last writes that any failover loses. A copy on a replica lasts only until the next resync.
-func (ks *keyStats) isWiped(key wire.Key) bool {
+// erased returns the keys that a restart has removed from the data that the cluster ends up serving.
+func (ks *keyStats) erased() (keys sim.Bitset[wire.Key]) {
+	for i, n := range ks.cl.Nodes {
+		if n.Serving() && slices.Contains(ks.owners.final[:], slots.Owner(i)) {
+			for key := range n.DB().ErasedKeys {
+				keys.Put(key, true)
+			}
+		}
+	}
+	return keys
+}
+
+// hasVanished reports whether key should have existed throughout the run, but its slot is served without it, as by a
+// node that never had it. A newer key may be among the last writes that any failover loses. A copy on a replica lasts
+// only until the next resync.
+func (ks *keyStats) hasVanished(key wire.Key) bool {
 	if ks.exists(key) || ks.cl.Index.WasEverGone(key) {
 		return false
 	}

@@ -74,8 +74,13 @@ func (o *ownership) soleOwner(slot int) (node int, ok bool) {
 }
 
 // finalSlotTable returns the slot map of the first running node, preferring nodes that are
-// serving.
+// serving. A primary that Sentinels have replaced serves until they reconfigure it, so their choice comes first.
 func finalSlotTable(cl *cluster.Cluster) *slots.Table {
+	if len(cl.Sentinels) > 0 {
+		if n := cl.Nodes[cl.SentinelPrimary()]; n.Serving() {
+			return n.SlotMap()
+		}
+	}
 	best := cl.Nodes[0]
 	for i := len(cl.Nodes) - 1; i >= 0; i-- {
 		if n := cl.Nodes[i]; n.Up() && (n.Serving() || !best.Serving()) {
