@@ -40,10 +40,9 @@ const (
 	AtBusiest                           // the primary with the most main-thread CPU time so far
 )
 
-// Placement assigns nodes to machines and availability zones. By default, primary i runs
-// on machine i and its replica j on machine i+j+1, both modulo Machines, and machine m is
-// in zone m modulo Zones. If Machines is 0, every node has its own machine, and zones are
-// assigned by the same formula.
+// Placement assigns nodes to machines and availability zones. By default, primary i and Sentinel i run on machine i,
+// and replica j of that primary on machine i+j+1, all modulo Machines. Machine m is in zone m modulo Zones. If Machines
+// is 0, every node has its own machine, and zones are assigned by the same formula.
 type Placement struct {
 	Machines  int // number of machines; 0 means one per node
 	Zones     int // number of zones; 0 means 1
@@ -81,6 +80,8 @@ func (m *Map) locate(id int) (machine, zone int) {
 	position := id // position in the round-robin assignment
 	if primary, replica := m.Shape.ShardOf(id); primary >= 0 {
 		position = primary + replica + 1
+	} else if sentinel := id - m.Shape.Nodes(); sentinel >= 0 {
+		position = sentinel
 	}
 	machine = id
 	if p.Machines > 0 {

@@ -26,7 +26,7 @@ import (
 // Config holds the number of Sentinels and the sentinel.conf settings for the monitored
 // primary.
 type Config struct {
-	Sentinels       int           `toml:"sentinels" default:"3" range:"0 to 100" about:"sentinel: number of Sentinels that monitor the primary"`
+	Sentinels       int           `toml:"sentinels" default:"3" range:"0 to 100" about:"sentinel: number of Sentinels that monitor the primary; they are spread across the zones, starting with zone 0"`
 	Quorum          int           `toml:"quorum" directive:"sentinel monitor mymaster HOST PORT" about:"sentinel: number of Sentinels that must agree that the primary is down; 0 means a majority"`
 	DownAfter       time.Duration `toml:"down_after" default:"30s" range:"from 1ms" bare:"ms" directive:"sentinel down-after-milliseconds mymaster" about:"sentinel: how long a server may be unresponsive before it is considered down"`
 	FailoverTimeout time.Duration `toml:"failover_timeout" default:"3m" range:"from 1ms" bare:"ms" directive:"sentinel failover-timeout mymaster" about:"sentinel: time limit for a failover"`
