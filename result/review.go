@@ -386,8 +386,9 @@ func (b Bill) Total() float64 { return b.Nodes + b.Transfer }
 // A Fix holds the fewest settings that were found with which the cluster recovers from a failure in time.
 type Fix struct {
 	Settings   patch.Patch `json:"settings"`
-	Caveat     string      `json:"caveat,omitzero"`  // see [Strategy.Caveats]
-	Library    string      `json:"library,omitzero"` // of the clients, if it has options for some of the settings
+	Caveat     string      `json:"caveat,omitzero"`    // see [Strategy.Caveats]
+	TradeOff   string      `json:"trade_off,omitzero"` // its side effects, as clauses
+	Library    string      `json:"library,omitzero"`   // of the clients, if it has options for some of the settings
 	Options    []string    `json:"library_options,omitempty"`
 	Directives []string    `json:"directives,omitempty"` // lines of the servers' configuration
 	OnClients  bool        `json:"on_clients,omitzero"`  // all of the settings are the clients'

@@ -21,7 +21,11 @@ func (v *review) problem() (line doc.Line) {
 	limit, peak := p.Limit, p.Peak().Cell
 	switch {
 	case !v.Today.Checks.Passed():
-		line.Label = "Today's cluster is already past its limits: " + v.describeMiss(v.Today) + "."
+		state := "is already"
+		if v.Today.Checks.Deciding().SLO.Verdict != result.Fail {
+			state = "may already be"
+		}
+		line.Label = "Today's cluster " + state + " past its limits: " + v.describeMiss(v.Today) + "."
 		if v.Breakdown != nil && v.Breakdown.Month > 0 {
 			line.Text = sentence(v.describeBreakdown())
 		}
@@ -374,7 +378,7 @@ func (v *review) basis() string {
 	all := []string{"Percentages are those of the busiest node."}
 	if p := cmp.Or(v.Plan(), v.unchanged()); v.InPeriod(p.Cost.Transfer) > 0 {
 		all = append(all, "Costs include the traffic between zones, about "+
-			v.money(text.Round(v.InPeriod(p.Cost.Transfer), 2))+".")
+			v.money(text.Round(v.InPeriod(p.Cost.Transfer), 2))+" for "+p.Name()+".")
 	}
 	isEstimate := func(p result.Plan) bool { return p.FasterLimit != nil || p.Limit != nil && p.Limit.At == nil }
 	if slices.ContainsFunc(v.Plans, isEstimate) {
@@ -420,7 +424,7 @@ func (v *review) fix(f *result.Fix) []doc.Block {
 		code = []doc.Block{{Code: strings.Join(f.Settings.Strings(), "\n")}}
 	}
 	why := paragraph(lead, "With today's "+cause+", "+harm+".", "The table assumes the change below.",
-		ifSet("The catch: %s.", f.Caveat))
+		ifSet("The catch: %s.", f.Caveat), ifSet("The price: %s.", f.TradeOff))
 	return append([]doc.Block{why}, code...)
 }
 

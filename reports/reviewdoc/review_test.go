@@ -75,6 +75,10 @@ func TestDocument(t *testing.T) {
 			r.Today.Checks[0].SLO = result.SLO{Verdict: result.Inconclusive, Thresholds: []result.Threshold{limit}}
 			r.Today.Checks[0].Strategy = new(result.Strategy)
 		},
+		"Today's cluster may already be past its limits": func(r *result.Review) {
+			r.Today.Checks[0].SLO.Verdict, r.Today.Checks[0].Strategy = result.Inconclusive, new(result.Strategy)
+		},
+		"traffic between zones, about $30 for No change": func(r *result.Review) { r.Plans[0].Cost.Transfer = 30 },
 		"faster: Left out, because it changes the load": func(r *result.Review) {
 			r.LeftOut = []result.LeftOut{{Strategy: "faster", Reason: result.AsksOtherQuestion}}
 		},

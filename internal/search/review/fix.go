@@ -107,12 +107,14 @@ func (r *reviewer) findFixWithMargin(ctx context.Context, d duty, without *resul
 	if err != nil {
 		return err
 	}
-	return r.addFix(d, result.Fix{Settings: set, Caveat: caveatsOf(best, set), Without: without})
+	f := fixFrom(best, set)
+	f.Without = without
+	return r.addFix(d, f)
 }
 
 // fastestOf returns the first of some cures or, if that has a catch as all others then do, the one that recovers first.
 func fastestOf(cures [][]change, lose failureTest) (best []change, err error) {
-	if caveatsOf(cures[0], patchOf(cures[0])) == "" {
+	if fixFrom(cures[0], patchOf(cures[0])).Caveat == "" {
 		return cures[0], nil
 	}
 	fastest := math.Inf(1)
@@ -139,17 +141,19 @@ func recoveryLimit(c *result.Check) float64 {
 	return limit
 }
 
-// caveatsOf returns the caveats of the changes of which set has some part.
-func caveatsOf(changes []change, set patch.Patch) string {
-	var all []string
+// fixFrom returns a fix that applies set, with the caveats and side effects of the changes of which set has some part.
+func fixFrom(changes []change, set patch.Patch) result.Fix {
+	f := result.Fix{Settings: set}
 	for _, c := range changes {
-		isKept := slices.ContainsFunc(set, func(kept patch.Change) bool { return c.Set.Touches(kept.Path) })
-		if isKept && c.Caveat != "" {
-			all = append(all, c.Caveat)
+		if slices.ContainsFunc(set, func(kept patch.Change) bool { return c.Set.Touches(kept.Path) }) {
+			f.Caveat, f.TradeOff = joinClauses(f.Caveat, c.Caveat), joinClauses(f.TradeOff, c.TradeOff)
 		}
 	}
-	return strings.Join(all, "; ")
+	return f
 }
+
+// joinClauses joins two lists of clauses, either of which may be empty.
+func joinClauses(a, b string) string { return strings.Trim(a+"; "+b, "; ") }
 
 // addFix completes f, which has been found for d, and adds it to the fixes. It includes the fix that d has already.
 func (r *reviewer) addFix(d duty, f result.Fix) error {
@@ -159,7 +163,7 @@ func (r *reviewer) addFix(d duty, f result.Fix) error {
 	}
 	if earlier := r.fixOf(d.design); earlier != nil {
 		f.Settings, f.Without = earlier.Settings.Merge(f.Settings), earlier.Without
-		f.Caveat = strings.Trim(earlier.Caveat+"; "+f.Caveat, "; ")
+		f.Caveat, f.TradeOff = joinClauses(earlier.Caveat, f.Caveat), joinClauses(earlier.TradeOff, f.TradeOff)
 	}
 	f.Directives = s.Directives(f.Settings)
 	if f.Options, _ = s.LibraryOptions(f.Settings, nil); f.Options != nil {

@@ -431,6 +431,8 @@ strategy = { today = {}, slow.client.timeout = "2s" }`,
 		check: hasStrategy("slow", "3+1 slow", result.Inconclusive)},
 	{name: "close call gets a fix", plan: "3+1", says: []string{"too close to the limit"},
 		set: []string{`slo=["recovery_time < 8s"]`, "client.timeout=2s", "client.refresh_interval=1s"}},
+	{name: "fix has a price", plan: "3+1", says: []string{"min-replicas-to-write 0", "writes that are then lost"},
+		set: []string{"node.min_replicas_to_write=1", "workload.app.mix={ get = 0.9, set = 0.1 }"}},
 	{name: "lost writes need the full rate", plan: "3+1", verdict: result.Inconclusive, set: []string{
 		`slo=["lost_writes < 100", "recovery_time < 10s"]`, "workload.app.mix={ get = 0.5, set = 0.5 }",
 	}},
