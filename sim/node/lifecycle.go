@@ -21,8 +21,14 @@ func (n *Node) HostDown() bool { return n.proc.state == hostDown }
 // EverStarted reports whether the process has ever been started.
 func (n *Node) EverStarted() bool { return n.proc.state != notStarted }
 
-// LacksReplicasFor reports whether the node rejects c because min-replicas-to-write is not met.
-func (n *Node) LacksReplicasFor(c wire.Command) bool { return n.router.lacksReplicasFor(c) }
+// LacksReplicas reports whether min-replicas-to-write is not met.
+func (n *Node) LacksReplicas() bool { return n.router.has(tooFewReplicas) }
+
+// NeedsReplicasFor reports whether the node rejects c while it lacks replicas.
+func (n *Node) NeedsReplicasFor(c wire.Command) bool { return n.router.needsReplicasFor(c) }
+
+// Shortages returns the periods in which the node lacked replicas, and after which it had enough again.
+func (n *Node) Shortages() []Shortage { return n.router.shortages }
 
 // Serving reports whether the node executes commands for its slots: it is an awake
 // primary that considers the cluster up, is not loading data, and is not blocked

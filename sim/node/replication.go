@@ -253,7 +253,7 @@ func (n *Node) applyReplication(at sim.Time) sim.Time {
 	}
 	fork, load := out.Fork, out.Load
 	out.Reset()
-	n.router.replicationChanged()
+	n.router.replicationChanged(at)
 	switch {
 	case load:
 		n.env.Observer.Erased(at, n.ID())

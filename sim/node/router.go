@@ -1,6 +1,7 @@
 package node
 
 import (
+	"hotslot/sim"
 	"hotslot/sim/gossip"
 	"hotslot/sim/keyspace"
 	"hotslot/sim/replication"
@@ -18,7 +19,13 @@ type router struct {
 	view       *slots.Table // the node's slot map
 	shard      slots.Owner  // the node's primary, or the node itself
 	conditions condition
+
+	shortSince sim.Time   // when tooFewReplicas was last set
+	shortages  []Shortage // those that have ended
 }
+
+// A Shortage is a period in which a primary has fewer good replicas than min-replicas-to-write.
+type Shortage struct{ From, To sim.Time }
 
 // A condition is a set of states in which a node may have to reject commands.
 type condition uint8
@@ -58,7 +65,13 @@ func (r *router) clusterChanged() {
 }
 
 // replicationChanged updates the conditions after a change to the replication state.
-func (r *router) replicationChanged() {
+func (r *router) replicationChanged(at sim.Time) {
+	switch was, is := r.has(tooFewReplicas), r.repl.TooFewReplicas; {
+	case is && !was:
+		r.shortSince = at
+	case was && !is && r.repl.Primary && r.proc.up():
+		r.shortages = append(r.shortages, Shortage{r.shortSince, at})
+	}
 	r.set(tooFewReplicas, r.repl.TooFewReplicas)
 	r.set(staleReplica, r.repl.IsStale())
 }
@@ -109,7 +122,11 @@ func (r *router) check(m *wire.Message) wire.Status {
 }
 
 func (r *router) lacksReplicasFor(c wire.Command) bool {
-	return r.has(tooFewReplicas) && c.Writes() && !(r.proc.env.Behavior.ScriptsIgnoreMinReplicas && c.IsLua())
+	return r.has(tooFewReplicas) && r.needsReplicasFor(c)
+}
+
+func (r *router) needsReplicasFor(c wire.Command) bool {
+	return c.Writes() && !(r.proc.env.Behavior.ScriptsIgnoreMinReplicas && c.IsLua())
 }
 
 // allowedWhenDown returns the value of cluster-allow-pubsubshard-when-down or

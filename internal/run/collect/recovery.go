@@ -172,12 +172,8 @@ func (r *Run) disruptions(firstFault sim.Time) (all []outage) {
 			addHangs(recorder.Hangs)
 		}
 	}
-	if firstFault != sim.Never && r.lacksReplicas() { // However long ago the last write failed, the next one will.
-		faults, _ := r.faults()
-		lastFault := min(slices.Max(r.onsets(faults)), r.cl.Span.To)
-		all = append(all, outage{from: lastFault, to: r.cl.Span.To, since: lastFault})
-	}
 	if firstFault != sim.Never {
+		all = append(all, r.shortages()...)
 		all = slices.DeleteFunc(all, func(o outage) bool { return o.to < firstFault })
 		for i := range all {
 			all[i].from = max(all[i].from, firstFault)
@@ -187,33 +183,80 @@ func (r *Run) disruptions(firstFault sim.Time) (all []outage) {
 	return all
 }
 
-// lacksReplicas reports whether the run ends with a primary that has too few replicas for the writes of a workload.
-// Whether WAIT fails depends on the timeouts, and not every workload declares its commands, so those cases count only
-// once a write has failed on that primary.
-func (r *Run) lacksReplicas() bool {
-	failures := r.cl.Failures()
+// shortages returns the periods in which a write would have failed for a lack of replicas, whether or not one was sent.
+// The run must have a fault.
+func (r *Run) shortages() (all []outage) {
 	for id, n := range r.cl.Nodes {
-		hasFailed := failures != nil && failures[id][checker.TooFewReplicas].Failed > 0
-		rejects := n.LacksReplicasFor(wire.SET)
-		if !n.Serving() || !hasFailed && !rejects {
-			continue
-		}
-		isOwned := func(slot slots.Slot) bool { return r.owners.final[slot] == slots.Owner(id) }
-		for _, load := range r.cl.Config.Workloads {
-			i := r.workloadOf[load.Number]
-			w := r.clients.workloads[i]
-			keySlots := r.cl.Keys.Slots[w.First:][:w.Keys().Len()]
-			key := slices.IndexFunc(keySlots, isOwned)
-			if key < 0 || r.clients.groups[i].Started == 0 {
-				continue
-			}
-			waits := load.Acks > 0 && r.cl.ReplicaOf(keySlots[key], int(load.Acks)-1) < 0
-			if hasFailed && (rejects || waits) || slices.ContainsFunc(w.Spec.Sent(), n.LacksReplicasFor) {
-				return true
+		if n.Shortages() != nil && r.needsReplicas(id) {
+			for _, s := range n.Shortages() {
+				if s.From < r.cl.Span.To {
+					all = append(all, outage{from: s.From, to: s.To, since: s.From})
+				}
 			}
 		}
 	}
+	if r.lacksReplicas() {
+		faults, _ := r.faults()
+		lastFault := min(slices.Max(r.onsets(faults)), r.cl.Span.To)
+		all = append(all, outage{from: lastFault, to: r.cl.Span.To, since: lastFault})
+	}
+	return all
+}
+
+// lacksReplicas reports whether the run ends with a primary that has too few replicas for the writes of a workload.
+func (r *Run) lacksReplicas() bool {
+	for id, n := range r.cl.Nodes {
+		if n.Serving() && (n.LacksReplicas() && r.needsReplicas(id) || r.waitsInVain(id)) {
+			return true
+		}
+	}
 	return false
+}
+
+// needsReplicas reports whether node id gets writes to which min-replicas-to-write applies. Not every workload declares
+// its commands, so a write that has failed counts too.
+func (r *Run) needsReplicas(id int) bool {
+	for i, w := range r.clients.workloads {
+		_, isServed := r.slotOn(id, i)
+		writes := slices.ContainsFunc(w.Spec.Sent(), r.cl.Nodes[id].NeedsReplicasFor)
+		if isServed && (writes || r.hasLackedReplicas(id)) {
+			return true
+		}
+	}
+	return false
+}
+
+// waitsInVain reports whether writes to node id wait for more replicas than it has. Whether WAIT then fails depends on
+// the timeouts, so this counts only once it has.
+func (r *Run) waitsInVain(id int) bool {
+	if !r.hasLackedReplicas(id) {
+		return false
+	}
+	for _, load := range r.cl.Config.Workloads {
+		slot, isServed := r.slotOn(id, r.workloadOf[load.Number])
+		if isServed && load.Acks > 0 && r.cl.ReplicaOf(slot, int(load.Acks)-1) < 0 {
+			return true
+		}
+	}
+	return false
+}
+
+// hasLackedReplicas reports whether a write has failed because node id had too few replicas.
+func (r *Run) hasLackedReplicas(id int) bool {
+	failures := r.cl.Failures()
+	return failures != nil && failures[id][checker.TooFewReplicas].Failed > 0
+}
+
+// slotOn returns a slot of workload i that node id owns at the end of the run. It reports false if there is none, or if
+// the workload is idle.
+func (r *Run) slotOn(id, i int) (slots.Slot, bool) {
+	w := r.clients.workloads[i]
+	for _, slot := range r.cl.Keys.Slots[w.First:][:w.Keys().Len()] {
+		if r.owners.final[slot] == slots.Owner(id) {
+			return slot, r.clients.groups[i].Started > 0
+		}
+	}
+	return 0, false
 }
 
 // tailOf returns the part of o, which must have ended, that follows the last time at which a slot was not served.
