@@ -39,7 +39,7 @@ func (s *Settings) disturbsWarmup(e *fault.Event) bool {
 		return false
 	}
 	start := time.Duration(first.When.At.Add(time.Duration(delay)))
-	isTransient := e.Do.Has(fault.Migrates|fault.Blocks|fault.CausesOutage) || e.For > 0
+	isTransient := e.Do.Has(fault.Migrates|fault.Blocks|fault.Promotes|fault.CausesOutage) || e.For > 0
 	return isTransient && start < s.Warmup
 }
 

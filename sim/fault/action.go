@@ -94,6 +94,7 @@ const (
 	DeletesKeys  // keys are deleted on purpose, so misses are expected
 	Migrates     // the operator's tool migrates slots
 	AssignsSlots // a node receives slots without their keys
+	Promotes     // a replica takes over, which pauses or redirects the clients of its primary
 	AddsReplicas // the targets can become replicas
 
 	WithoutGossip    // the action also works if the cluster bus is not simulated
@@ -234,12 +235,12 @@ var actions = []Action{
 		adminCommand(target.forget)).
 		requires(`to = "replica 0"`),
 
-	define(DoFailover, Operation|ClusterOnly|TargetsSentinels, targetKeys+"mode",
+	define(DoFailover, Operation|Promotes|ClusterOnly|TargetsSentinels, targetKeys+"mode",
 		"run CLUSTER FAILOVER with the given `mode`, or SENTINEL FAILOVER if the target is a Sentinel",
 		adminCommand(func(t target) { t.node.Admin().Failover(t.now, t.Mode) })).
 		reportedAs("a manual failover to %s begins", ""),
 
-	define(DoTakeover, Operation|ClusterOnly, targetKeys,
+	define(DoTakeover, Operation|Promotes|ClusterOnly, targetKeys,
 		"run CLUSTER FAILOVER TAKEOVER",
 		adminCommand(func(t target) { t.node.Admin().Failover(t.now, gossip.FailoverTakeover) })),
 
