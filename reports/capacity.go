@@ -30,7 +30,7 @@ func Explain(c *result.Capacity) {
 func describeBottleneck(c *result.StrategyCapacity) string {
 	l := &c.Limit
 	name := NameBottleneck(c)
-	if l.Culprit == nil {
+	if l.Culprit == nil || lacksEvidence(l.Strategy) {
 		return name
 	}
 	clause := describeCulprit(l.Strategy, l.Culprit)
@@ -48,7 +48,7 @@ func NameBottleneck(c *result.StrategyCapacity) string {
 		return ExplainLimit(c)
 	}
 	d := l.Cause()
-	if d == nil || len(l.Strategy.Uncovered) > 0 || endsTooEarly(l.Strategy) {
+	if d == nil || len(l.Strategy.Uncovered) > 0 || lacksEvidence(l.Strategy) {
 		return ExplainLimit(c)
 	}
 	nodes, where := d.Refs(result.NodeRef), ""
@@ -84,7 +84,7 @@ func ExplainLimit(c *result.StrategyCapacity) string {
 	switch {
 	case s == nil:
 		return ""
-	case endsTooEarly(s):
+	case lacksEvidence(s):
 		return "Not found: the run " + describeVerdict(&s.SLO)
 	case t != nil && t.Quantity.Metric == metric.MemoryNeeded:
 		return fmt.Sprintf("The fullest primary needs %.1f%% of maxmemory", 100*s.Cost.MemoryNeeded)
@@ -105,9 +105,12 @@ func ExplainLimit(c *result.StrategyCapacity) string {
 	return ""
 }
 
-// endsTooEarly reports whether s meets every limit, but has no verdict because something is unfinished.
-func endsTooEarly(s *result.Strategy) bool {
-	return len(s.SLO.Unfinished) > 0 && len(s.SLO.With(result.Pass)) == len(s.SLO.Thresholds)
+// lacksEvidence reports whether s meets every limit, but has no verdict because something is unfinished or left out.
+func lacksEvidence(s *result.Strategy) bool {
+	isOmitted := func(t result.Threshold) bool { return t.Omits.Kind != "" }
+	isUnmet := func(t result.Threshold) bool { return t.Verdict != result.Pass && !isOmitted(t) }
+	hasGap := len(s.SLO.Unfinished) > 0 || slices.ContainsFunc(s.SLO.Thresholds, isOmitted)
+	return hasGap && !slices.ContainsFunc(s.SLO.Thresholds, isUnmet)
 }
 
 // Capacity returns the report on a capacity search.
