@@ -158,7 +158,8 @@ func (t Trial) Lengthened(c *result.Check) (Trial, bool) {
 	if c.SLO.NeededS > 0 && !t.isTimed() {
 		longer := t.Lasting(fromSeconds(c.SLO.NeededS))
 		_, err := longer.load() // It may exceed the limit on the length of a run.
-		return longer, err == nil
+		isRare := slices.ContainsFunc(c.SLO.Unfinished, func(u result.Ref) bool { return u.Kind == result.WritesRef })
+		return longer, err == nil && (!isRare || longer.Operations() <= longRun)
 	}
 	if !c.SLO.DependsOnStart() || t.states("warmup") || t.isTimed() || t.varies() {
 		return t, false
