@@ -147,6 +147,19 @@ func TestCompareHarmfulTraffic(t *testing.T) {
 	}
 }
 
+// One of five keys loses its TTL, so 400 values of 500 bytes leak per second.
+func TestCompareLeakOfSomeKeys(t *testing.T) {
+	const expires = "0,set,page:ID,500,600,\n"
+	before := writeApplication(t, expires, 1, 2, 3, 4, 5)
+	after := writeApplication(t, expires+"0,set,page:1,500,,\n", 1, 2, 3, 4, 5)
+	traffic := wantChanges(t, result.StatusFailed, "--no-failures --fail-on-warnings "+before+" "+after).
+		Strategies[0].Traffic
+	i := slices.IndexFunc(traffic, func(c effect) bool { return c.Kind == result.KeysLeak })
+	if i < 0 || traffic[i].ByteRate < 400*500 || traffic[i].ByteRate > 400*700 {
+		t.Errorf("got %+v, want a leak of 200 kB per second plus overhead", traffic)
+	}
+}
+
 func TestCompareTrafficByDegree(t *testing.T) {
 	tier.Slow(t)
 	const scan, keys, fails, warns = "0,scan,,,,\n", "0,keys,,,,\n", result.ChangeFails, result.ChangeWarns

@@ -140,6 +140,10 @@ func (p *pair) leak(kind result.TrafficChangeKind, is result.KeyPattern, before,
 		c, known := wire.ParseCommand(name)
 		return !known || c.Creates() && (is.Type == "" || c.Adds() || c.Moves())
 	}
+	bytes := is.Bytes
+	if kind == result.KeysLeak && is.TTL > 0 { // The other keys expire.
+		bytes = bytes * is.Persistent / is.Written
+	}
 	return []result.TrafficChange{{
 		Kind:     kind,
 		Level:    failsIf(fails),
@@ -147,7 +151,7 @@ func (p *pair) leak(kind result.TrafficChangeKind, is result.KeyPattern, before,
 		Before:   p.was.perRequest(before),
 		After:    p.is.perRequest(after),
 		Rate:     p.is.RequestRate * p.is.perRequest(after),
-		ByteRate: p.is.RequestRate * p.is.perRequest(is.Bytes),
+		ByteRate: p.is.RequestRate * p.is.perRequest(bytes),
 	}}
 }
 
