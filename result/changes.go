@@ -66,6 +66,9 @@ type StrategyChanges struct {
 	Effects []MetricChange `json:"question_effects,omitempty"`
 	// Causes lists the changed settings that apply to the strategy, apart from those that both systems were given.
 	Causes []SettingChange `json:"causes,omitempty"`
+	// Catches lists the known risks of the change that no run tests, as clauses. They do not affect the status, and
+	// are unknown if a version is a saved result.
+	Catches []string `json:"catches,omitempty"`
 
 	Offered          [2]float64     `json:"offered_load"`      // open-loop ops/s, before and after
 	Metrics          []MetricChange `json:"metrics"`           // those that either result has, most serious first

@@ -154,6 +154,10 @@ var (
 	freesLater    = tradeOff("the memory is released a little later")
 	detectsSooner = quantified("a stall longer than the failure timeout causes a false failover",
 		"a stall of over %s causes a false failover")
+
+	needsSpareMemory = caveat("needs that much spare memory")
+	syncsInLoop      = quantified("a full sync starts over sooner under heavy writes",
+		"a full sync can start over without end if more than %s is written meanwhile")
 )
 
 // Values that several settings share.
@@ -314,6 +318,9 @@ var replicationSettings = []Adjustable{
 	{Path: "node.repl_backlog_size", Values: []any{256 * mebibyte, 1024 * mebibyte},
 		Lower:  tradeOff("a replica needs a full resync after a shorter break"),
 		Higher: quantified("needs memory for a larger backlog", "needs %s of memory per node for the backlog")},
+	{Path: "node.client_output_buffer_limit_replica", zeroIsNever: true, Lower: syncsInLoop, Higher: needsSpareMemory},
+	{Path: "node.client_output_buffer_limit_replica_soft", zeroIsNever: true,
+		Lower: syncsInLoop, Higher: needsSpareMemory},
 	{Path: "node.repl_timeout", Values: []any{time.Minute, 10 * time.Minute},
 		Higher: tradeOff("a dead replication link takes longer to detect")},
 	{Path: "node.repl_diskless_sync"},

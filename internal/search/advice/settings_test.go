@@ -19,7 +19,8 @@ const notAdjustable = `client.library client.processes client.cpu_per_* client.i
 	client.sampler.* cluster.kind cluster.distribution cluster.version cluster.primaries cluster.replicas cluster.slots
 	cluster.restart_address cluster.balance cluster.isolate cluster.gossip cluster.machines cluster.zones
 	cluster.placement cluster.sentinels node.max_*_per_cycle node.io_threads node.cpu_period node.cpu_burst
-	node.client_output_buffer_limit_* node.maxmemory_policy node.lfu_* node.tracking_table_max_keys
+	node.client_output_buffer_limit_normal* node.client_output_buffer_limit_pubsub* node.client_output_*_soft_time
+	node.maxmemory_policy node.lfu_* node.tracking_table_max_keys
 	client.retries_limit_wait client.retry_reply_timeouts_only`
 
 func TestEverySettingIsClassified(t *testing.T) {

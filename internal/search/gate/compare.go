@@ -135,6 +135,7 @@ func (k *comparer) compareSystems(s *result.StrategyChanges, own *result.Strateg
 ) {
 	r, isKnown := retests[s.Name]
 	s.Before = cmp.Or(r.outcome, own)
+	s.Catches = r.catches
 	switch {
 	case isKnown && !r.isChanged, !isKnown && !own.Question.Differs(s.After.Question):
 		s.Question = result.SameQuestion

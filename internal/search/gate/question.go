@@ -20,6 +20,7 @@ type retest struct {
 	question  diff.Question    // changes nothing unless there is an outcome
 	outcome   *result.Strategy // nil if the questions are the same, or if the earlier system cannot run the later one
 	isChanged bool             // the files ask different questions, apart from their seeds and default durations
+	catches   []string         // see [result.StrategyChanges.Catches]
 }
 
 // runRetest runs the earlier strategy of m on the question of the later one, with its seeds and its duration.
@@ -31,6 +32,8 @@ func runRetest(ctx context.Context, l *lab.Lab, scenarios [2]*scenario.Scenario,
 	}
 	q := diff.Ask(version(scenarios[0], m.was.Name), version(scenarios[1], m.is.Name))
 	r := retest{question: diff.Question{Variant: scenario.Variant{Base: m.was.Name}}, isChanged: q.IsChanged()}
+	r.catches = catches(&scenarios[0].Strategy(m.was.Name).Settings, &scenarios[1].Strategy(m.is.Name).Settings,
+		changedSettings(settingsOf(results[0], m.was), settingsOf(results[1], m.is)))
 	seeds := results[1].Seeds
 	if !r.isChanged && m.was.Question.Duration == m.is.Question.Duration && slices.Equal(results[0].Seeds, seeds) {
 		return r, nil

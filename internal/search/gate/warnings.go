@@ -40,6 +40,19 @@ func lostSafeguards(s *result.StrategyChanges, model result.Model) (all []result
 	return all
 }
 
+// catches returns the value of [result.StrategyChanges.Catches]. It takes what a workload declares about its data at
+// its word, and leaves the risks to data to lostSafeguards.
+func catches(before, after *scenario.Settings, changes []result.SettingChange) []string {
+	var chosen patch.Patch
+	for _, c := range changes {
+		if path := patch.Path(c.Path); diff.Lookup(path) != nil {
+			chosen = append(chosen, patch.Change{Path: path})
+		}
+	}
+	caveats := diff.Of(before, after, chosen).Caveats
+	return slices.Concat(caveats.Of(result.BreaksPurpose), caveats.Of(result.LastResort), caveats.Of(result.Conditional))
+}
+
 // changedConstants returns a warning if q has given the earlier version any of the settings as a constant of the model.
 // A constant that it could not be given counts too, because a cheaper one can then hide a regression.
 func changedConstants(settings []result.SettingChange, q diff.Question) []result.ChangeWarning {
