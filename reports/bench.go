@@ -119,5 +119,5 @@ func TailCaveat(m *result.Model) string {
 	if m.Calibration != "" {
 		return ""
 	}
-	return "Tail latency is an assumption. To measure it, run: simulate bench SCENARIO URL --calibrate FILE"
+	return "Tail latency is an assumption. To measure it (experimental): simulate bench SCENARIO URL --calibrate FILE"
 }
