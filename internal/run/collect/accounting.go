@@ -181,8 +181,8 @@ func (r *Run) faultStory(nodes []result.Node) *result.Fault {
 		end = max(end, outages[len(outages)-1].to)
 	}
 	for _, e := range r.cl.Timeline.Events {
-		f.Failovers += indicator(e.Kind == wire.EventBecamePrimary && e.At >= start && e.About != slots.None &&
-			e.About != e.Node)
+		isFailover := e.Kind == wire.EventBecamePrimary && e.About != slots.None && e.About != e.Node
+		f.Failovers += indicator(isFailover && start <= e.At && e.At <= r.cl.Span.To)
 	}
 	f.Unprotected, f.RestartAddress = r.unprotectedPrimaries(), r.restartAddress()
 	const minBuckets = 2
