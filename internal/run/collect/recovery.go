@@ -147,7 +147,8 @@ func (r *Run) disruptions(firstFault sim.Time) (all []outage) {
 		streaks := r.cl.Streaks(cause)
 		isOld := func(t checker.Tally) bool { return t.First < firstFault }
 		isNew := !slices.ContainsFunc(streaks, isOld) && firstFault > r.cl.Span.From
-		if cause.IsFault() || isNew && cause != checker.OutOfMemory && cause != checker.CrossSlot {
+		hasOwnCause := cause == checker.OutOfMemory || cause == checker.CrossSlot || cause == checker.Migrating
+		if cause.IsFault() || isNew && !hasOwnCause {
 			for _, t := range streaks {
 				all = append(all, outage{from: t.First, to: t.Last, since: t.FirstStart, failures: t})
 			}
