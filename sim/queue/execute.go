@@ -101,10 +101,10 @@ func (r *Registry) Write(at sim.Time, m *wire.Message, s Store) (wrote bool) {
 	if group == nil && m.Keys > 1 && len(s.Calls(m)) > 0 { // The script runs for each key.
 		keys = slices.Clone(s.Keys(m))
 	}
-	before := make([]int, 0, 1)
+	before, existed := make([]int, 0, 1), make([]bool, 0, 1)
 	for _, k := range keys {
-		length, _ := s.Length(at, k)
-		before = append(before, length)
+		length, found := s.Length(at, k)
+		before, existed = append(before, length), append(existed, found)
 		for _, b := range r.Backlogs {
 			if b.Has(k.Key) {
 				b.Sync(at, k.Key, length)
@@ -117,12 +117,16 @@ func (r *Registry) Write(at sim.Time, m *wire.Message, s Store) (wrote bool) {
 		wrote = s.Write(at, m)
 	}
 	for i, k := range keys {
-		after, _ := s.Length(at, k)
+		after, exists := s.Length(at, k)
 		for _, b := range r.Backlogs {
 			if !b.Has(k.Key) {
 				continue
 			}
 			growth := after - before[i]
+			if group != nil && !b.Stream && exists && !existed[i] { // Any earlier jobs were lost with their key.
+				b.Sync(at, k.Key, 0)
+				growth = after
+			}
 			if b.Stream { // XADD may have trimmed other entries, so the length does not show what was added.
 				growth = max(growth, countCalls(m, s, i == 0, addsToStream))
 			}
