@@ -65,7 +65,7 @@ func knownPaths(t *testing.T) map[string]bool {
 	if err := json.Unmarshal([]byte(scenario.JSONSchema()), &root); err != nil {
 		t.Fatal(err)
 	}
-	known := map[string]bool{".": true, "reported_as": true} // the separator, and a key in libraries.txt
+	known := map[string]bool{".": true, "reported_as": true, "trials": true} // the separator, and keys in libraries.txt
 	var visit func(keys []string, node any)
 	visit = func(keys []string, node any) {
 		if alternatives, ok := node.([]any); ok {

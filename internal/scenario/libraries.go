@@ -43,6 +43,15 @@ func Libraries() (names []string) {
 // reportedAs is the key in a profile that lists the beginnings of the library's other names.
 const reportedAs = "reported_as"
 
+// trialsKey is the key in a profile that lists what trials of the real release have covered or shown.
+const trialsKey = "trials"
+
+// hasTrial reports whether the profile of a release lists the given trial.
+func hasTrial(release, trial string) bool {
+	trials, _ := libraries().get(release).at(trialsKey).data.([]*value)
+	return slices.ContainsFunc(trials, func(v *value) bool { return v.data == trial })
+}
+
 // LibraryReleases returns the profiles, newest first, of the library that reports libName in CLIENT LIST, such as
 // "go-redis(,go1.24)" or "GlidePy". They have the form NAME@RELEASE. It returns nil if the library has no profile.
 func LibraryReleases(libName string) (releases []string) {
@@ -89,7 +98,9 @@ func libraryProfile(name string) *value {
 	if profile == nil {
 		return nil
 	}
-	return profile.filter(func(key string) bool { return key != reportedAs && !lists(key, string(KindSentinel)) })
+	return profile.filter(func(key string) bool {
+		return key != reportedAs && key != trialsKey && !lists(key, string(KindSentinel))
+	})
 }
 
 // releasesFrom returns the release that models the named library, followed by the newer ones in ascending order.
@@ -152,6 +163,13 @@ func (s *Settings) libraryNotes() (notes []string) {
 	}
 	if s.Cluster.NumSentinels() > 0 && s.Proxy.Pods == 0 && s.Provider() == "" && s.hasOutage() {
 		assume("Sentinel", "subscribe_to_sentinels", c.SubscribeToSentinels)
+		notes = append(notes, s.sentinelTrialNotes()...)
+	}
+	restarts := slices.ContainsFunc(s.Events, func(e fault.Event) bool { return e.Restarts() && !e.When.Never() })
+	seesNewAddress := restarts && s.Cluster.RestartAddress == "new" && s.Proxy.Pods == 0
+	if seesNewAddress && release != "" && !hasTrial(release, "new-addresses") {
+		notes = append(notes, fmt.Sprintf("client.library: %s has not been measured with nodes that return with "+
+			"a new address. Real clients may recover later than simulated, or never", release))
 	}
 	if s.hasConsumers() && (c.Timeout > 0 || c.Deadline > 0) {
 		assume("blocking commands", "blocking_commands", string(c.BlockingCommands))
@@ -163,6 +181,35 @@ func (s *Settings) libraryNotes() (notes []string) {
 		}
 	}
 	return notes
+}
+
+// sentinelTrialNotes returns notes on where the real library, or a newer release, did worse in a failover with
+// Sentinel than its model does.
+func (s *Settings) sentinelTrialNotes() (notes []string) {
+	shows := func(trial string) bool {
+		return slices.ContainsFunc(releasesFrom(s.Client.Library), func(r string) bool { return hasTrial(r, trial) })
+	}
+	if slices.ContainsFunc(s.Events, silencesPrimary) && shows("keeps-dialing") {
+		notes = append(notes, fmt.Sprintf("client.library: with Sentinel, the real %s keeps dialing a silent host "+
+			"after the failover, so its recovery time and latency can be many seconds higher", s.LibraryName()))
+	}
+	if pool := &s.Client.Pool; (pool.KeepOpen || pool.InitialSize > 0) && shows("fails-despite-idle-connections") {
+		notes = append(notes, fmt.Sprintf("client.pool: keep_open and initial_size hide errors that the real %s has "+
+			"in a failover with Sentinel. Remove them", s.LibraryName()))
+	}
+	return notes
+}
+
+// silencesPrimary reports whether e can leave the clients' attempts to connect to a primary unanswered.
+func silencesPrimary(e fault.Event) bool {
+	isClient := func(p fault.Selector) bool { return p.Kind == fault.AtClients || p.Kind == fault.AtClient }
+	others := []fault.SelectorKind{
+		fault.AtReplica, fault.AtReplicas, fault.AtReplicaOfSlot, fault.AtSentinel, fault.AtSentinels,
+	}
+	mayBePrimary := func(p fault.Selector) bool { return !slices.Contains(others, p.Kind) }
+	cutsOffClients := e.Do.Has(fault.Partitions) && slices.ContainsFunc(slices.Concat(e.Nodes, e.Others), isClient)
+	isSilent := e.Do == fault.DoCrashHost || cutsOffClients
+	return isSilent && !e.When.Never() && slices.ContainsFunc(e.Nodes, mayBePrimary)
 }
 
 // hasOutage reports whether some event takes nodes out of service.

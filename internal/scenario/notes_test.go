@@ -309,3 +309,35 @@ func TestNotesOnWhatARunLeavesOut(t *testing.T) {
 		}
 	}
 }
+
+// A scenario that depends on what a library's model gets wrong, or on what was never measured, says so.
+func TestLibraryTrialNotes(t *testing.T) {
+	const (
+		sentinel = `cluster = { kind = "sentinel", replicas = 1 }; `
+		pods     = `cluster = { replicas = 1, restart_address = "new" }; `
+		event    = `[event.e]; at = "2s"; for = "1s"; `
+		kill     = event + `do = "kill"; node = "primary 0"`
+		crash    = event + `do = "crash-host"; node = "primary 0"`
+		cut      = event + `do = "partition"; node = "primary 0"`
+	)
+	for _, test := range []struct{ library, settings, want string }{
+		{"go-redis", sentinel + crash, "keeps dialing"},
+		{"go-redis@9.7", sentinel + crash, "keeps dialing"},
+		{"go-redis", sentinel + cut + `; from = "clients"`, "keeps dialing"},
+		{"go-redis", sentinel + cut, ""},
+		{"go-redis", sentinel + kill, ""},
+		{"go-redis", sentinel + event + `do = "crash-host"; node = "replica 0.0"`, ""},
+		{"jedis", sentinel + crash, ""},
+		{"go-redis", sentinel + "client.pool.keep_open = true; " + kill, "hide errors"},
+		{"go-redis", sentinel + "client.pool.initial_size = 2; " + kill, "hide errors"},
+		{"go-redis", pods + "client.pool.keep_open = true; " + crash, ""},
+		{"jedis", pods + kill, "a new address"},
+		{"jedis", pods + cut, ""},
+		{"jedis", kill, ""},
+	} {
+		got := notesAbout(t, "client.", `client.library = "`+test.library+`"; `+test.settings)
+		if !strings.Contains(got, test.want) || test.want == "" && got != "" {
+			t.Errorf("%s, %s: got %q, want %q", test.library, test.settings, got, test.want)
+		}
+	}
+}
