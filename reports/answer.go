@@ -24,7 +24,7 @@ func openingLines(r *result.Result) []doc.Line {
 
 // closingLines returns the SLO and the caveats of the run.
 func closingLines(r *result.Result) []doc.Line {
-	return slices.Concat(headroomLines(r.Ordered()), sloLines(r), caveats(r))
+	return slices.Concat(headroomLines(r.Ordered()), sloLines(r), cautionLines(r), caveats(r))
 }
 
 // subjectOf returns the strategy whose finding leads the report.

@@ -17,6 +17,13 @@ type Accounting struct {
 	Fault    *Fault         `json:"fault,omitempty"`         // nil if no node or link failed
 
 	Unfinished []Unfinished `json:"unfinished,omitempty" seeds:"by Subject"`
+	Cautions   []Caution    `json:"cautions,omitempty" seeds:"by Subject"`
+}
+
+// A Caution is something that a run does not judge, but that could make it miss its SLO. It rests on an estimate, so
+// unlike an [Unfinished], it has no effect on the verdict.
+type Caution struct {
+	Subject Ref `json:"subject"`
 }
 
 // A Profile says what the main thread of one node did. It describes the node that delayed

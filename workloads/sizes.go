@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"hotslot/sim"
+	"hotslot/sim/wire"
 )
 
 // A SizeShare is one bucket of a value size distribution: a single size, or a range of
@@ -40,6 +41,15 @@ func (s *Spec) SizeVariance() float64 {
 		return 0
 	}
 	return squares*weights/(sum*sum) - 1
+}
+
+// LargestPayload returns the bytes that op carries if its key has the largest of [Spec.ValueSizes].
+func (s *Spec) LargestPayload(op wire.Op) uint32 {
+	var largest int64
+	for _, share := range s.ValueSizes {
+		largest = max(largest, share.maxBytes())
+	}
+	return s.payload(op.Command, op.Count, uint32(largest))
 }
 
 // TypicalSizes returns a representative sample of the sizes of the stored values, in bytes.

@@ -8,6 +8,7 @@ import (
 	"hotslot/internal/scenario/schema"
 	"hotslot/result"
 	"hotslot/sim/fault"
+	"hotslot/sim/wire"
 )
 
 // Omission returns something that could make q worse, but that a run of s leaves out. It returns the zero value if
@@ -68,4 +69,38 @@ func (s *Settings) unseenWrites(q result.Quantity) result.Omission {
 		}
 	}
 	return result.Omission{}
+}
+
+// ExpiresAfterRun reports whether w is a job whose keys have readers, and expire together after the run but before
+// the next round renews them.
+func (s *Settings) ExpiresAfterRun(w *Workload) bool {
+	ttl := w.TTL.Mean()
+	if !w.Kind.Info().Periodic || ttl == 0 || ttl >= w.Every.Mean() {
+		return false
+	}
+	reads := func(other Workload) bool { return other.ReadShare() > 0 && w.Overlaps(&other.Spec) }
+	isTogether := w.TTL.At(0) > ttl/10*9 && w.Pace().Mean() < ttl/2
+	return isTogether && s.firstMeasuredRound(w)+ttl >= s.Warmup+s.Duration && slices.ContainsFunc(s.Workloads, reads)
+}
+
+// RampsAtEnd reports whether the rate of w rises noticeably in the last few query times of the run, which is too late
+// for the origin to fill up.
+func (s *Settings) RampsAtEnd(w *Workload) bool {
+	const queries, noticeable = 3, 1.05
+	end := s.Warmup + s.Duration
+	return w.Ramp != nil && w.rateAt(end) > noticeable*w.rateAt(max(0, end-queries*s.Origin.QueryTime.Mean()))
+}
+
+// MayOverloadOrigin reports whether there is an origin that could not keep up if every read of the keys of w missed.
+func (s *Settings) MayOverloadOrigin(w *Workload) bool {
+	if !s.Origin.Enabled() {
+		return false
+	}
+	var rate float64
+	for i := range s.Workloads {
+		if reader := &s.Workloads[i]; reader == w || w.Overlaps(&reader.Spec) {
+			rate += float64(s.PeakRate(reader) * reader.ShareOf(wire.Command.GetsStrings) * reader.KeysPerOp())
+		}
+	}
+	return rate*s.Origin.QueryTime.Mean().Seconds() > float64(s.Origin.Concurrency)
 }

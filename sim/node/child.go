@@ -143,6 +143,9 @@ func (n *Node) fork(at sim.Time, bytes int64) sim.Time {
 	return at
 }
 
+// SnapshotBytes returns the size of a snapshot that starts now.
+func (n *Node) SnapshotBytes() int64 { return n.db.snapshotBytes() }
+
 // ProjectCopyOnWrite returns the peak copy-on-write memory of a snapshot that starts now, in bytes, given the writes
 // per second to each key. It returns 0 for a replica. The node must have a maxmemory.
 func (n *Node) ProjectCopyOnWrite(rates []float64) int64 {

@@ -158,11 +158,24 @@ func (c Container) Bytes() float64 { return c.Data + c.Excess + c.Copied }
 
 // FullestContainer returns the container that needs the most memory. If the nodes fork automatically, it includes the
 // copy-on-write memory of their next fork, even if the run ends before it.
-func (r *Run) FullestContainer() (fullest Container) {
-	c := &r.cl.Config
-	if c.MemoryLimit == 0 {
-		return fullest
+func (r *Run) FullestContainer() Container {
+	if r.cl.Config.MemoryLimit == 0 {
+		return Container{}
 	}
+	return r.fullestContainer()
+}
+
+// ForkExceeds reports whether some node with a maxmemory needs more than the given bytes only because it forks.
+func (r *Run) ForkExceeds(memory int64) bool {
+	if r.cl.Config.Node.Maxmemory == 0 {
+		return false
+	}
+	c := r.fullestContainer()
+	return c.Data <= float64(memory) && c.Bytes() > float64(memory)
+}
+
+func (r *Run) fullestContainer() (fullest Container) {
+	c := &r.cl.Config
 	var writes []float64
 	if c.Node.Forks() && c.SustainedRates != nil {
 		writes = c.SustainedRates(func(_ int, command wire.Command) bool { return command.Writes() })

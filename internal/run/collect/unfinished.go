@@ -111,11 +111,7 @@ func (r *Run) unsentCommands() (all []result.Unfinished) {
 			if expected == 0 || expected >= 2*calls {
 				continue
 			}
-			var cost, longest time.Duration
-			for _, n := range r.cl.Nodes {
-				cost = max(cost, n.MeanCost(op))
-				longest = max(longest, n.Usage().Calls[op.Command].Longest)
-			}
+			cost, longest := r.costAndLongestCall(op)
 			if longest >= cost/2 {
 				continue
 			}
@@ -126,6 +122,15 @@ func (r *Run) unsentCommands() (all []result.Unfinished) {
 		}
 	}
 	return all
+}
+
+// costAndLongestCall returns the time that op would take to execute, and the longest that its command has taken.
+func (r *Run) costAndLongestCall(op wire.Op) (cost, longest time.Duration) {
+	for _, n := range r.cl.Nodes {
+		cost = max(cost, n.MeanCost(op))
+		longest = max(longest, n.Usage().Calls[op.Command].Longest)
+	}
+	return cost, longest
 }
 
 // networkTime returns the least time that the request and the reply of op, which has one key, spend in the network.

@@ -1,0 +1,76 @@
+package reports
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+
+	"hotslot/internal/text"
+	"hotslot/reports/doc"
+	"hotslot/result"
+)
+
+// cautionFormats describes each kind of [result.Caution], given the names of its subjects.
+var cautionFormats = map[result.RefKind]string{
+	result.SyncRef: "the run ends during the resync of %s. The writes during a full sync may overflow the output " +
+		"buffer and restart it forever. Try a longer --duration",
+	result.StaleRef: "the reads from %s are still getting older when the run ends, because replication has stopped",
+	result.ValuesRef: "a run never uses the largest values of %s, which would exceed a limit on latency. " +
+		"Give those keys their own workload",
+	result.WritesRef: "the hot keys of %s get too few writes in the run to show their stale reads. " +
+		"Give those keys their own workload",
+	result.ExpiryRef: "the keys of %s expire together after the run ends, and their readers then miss. " +
+		"Try a --duration that covers the TTL",
+	result.RampRef: "the run ends too soon after the ramp of %s to show whether the origin keeps up. " +
+		"Try a longer --duration",
+	result.RoutesRef: "a client still routes keys of %s to a stopped node when the run ends, so the recovery " +
+		"may take longer than shown. Try a higher rate",
+	result.ForkRef: "with the copy-on-write memory of a snapshot, a node needs more memory than a %s has. " +
+		"To judge that, set node.resident_excess",
+}
+
+// cautionLines warns of the strategies that may meet the SLO only because of what their runs leave out.
+func cautionLines(r *result.Result) []doc.Line {
+	var all messageGroups
+	for _, s := range r.Ordered() {
+		if !s.SLO.IsMet() {
+			continue
+		}
+		names := map[result.RefKind][]string{}
+		for _, c := range s.Accounting.Cautions {
+			names[c.Subject.Kind] = append(names[c.Subject.Kind], c.Subject.Name)
+		}
+		for _, kind := range slices.Sorted(maps.Keys(cautionFormats)) {
+			if names[kind] != nil {
+				all.add(s.Name, fmt.Sprintf(cautionFormats[kind], text.List(names[kind])))
+			}
+		}
+		for _, msg := range smallerMigrations(s, &r.Strategies[r.Baseline]) {
+			all.add(s.Name, msg)
+		}
+	}
+	return all.lines("CAUTION")
+}
+
+// smallerMigrations describes the events that move as many slots with s as with a baseline that does not meet the SLO,
+// but less than half of the data. Smaller values alone do not count, because they are a real improvement.
+func smallerMigrations(s, base *result.Strategy) (all []string) {
+	if base.SLO.IsMet() {
+		return nil
+	}
+	for _, now := range s.Migrations {
+		for _, was := range base.Migrations {
+			isSameMove := now.Event == was.Event && now.SlotsPlanned.Mean == was.SlotsPlanned.Mean
+			if isSameMove && now.Keys.Mean < was.Keys.Mean && now.Bytes.Mean < was.Bytes.Mean/2 {
+				moved := "no data"
+				if now.Bytes.Mean > 0 {
+					moved = "only " + text.Bytes.Short(now.Bytes.Mean)
+				}
+				all = append(all, fmt.Sprintf("event %s migrates %s, against %s with %s. "+
+					"Check that its slots still hold the keys that you mean to move",
+					now.Event, moved, text.Bytes.Short(was.Bytes.Mean), base.Name))
+			}
+		}
+	}
+	return all
+}
