@@ -113,7 +113,8 @@ func adviceDetails(a *result.Advice) []doc.Block {
 // adviceSLOLines returns the SLO, and the events that the runs did not reach.
 func adviceSLOLines(r *result.Result) []doc.Line {
 	original := &result.Result{Strategies: r.Strategies[:1]}
-	return append(sloLines(r), findingLines(original, rule.MissedEvent, "NOT TESTED")...)
+	return slices.Concat(sloLines(r), cautionLines(r.Ordered(), &r.Strategies[0]),
+		findingLines(original, rule.MissedEvent, "NOT TESTED"))
 }
 
 var sideWords = map[result.Side]string{

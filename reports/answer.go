@@ -24,7 +24,8 @@ func openingLines(r *result.Result) []doc.Line {
 
 // closingLines returns the SLO and the caveats of the run.
 func closingLines(r *result.Result) []doc.Line {
-	return slices.Concat(headroomLines(r.Ordered()), sloLines(r), cautionLines(r), caveats(r))
+	rows := r.Ordered()
+	return slices.Concat(headroomLines(rows), sloLines(r), cautionLines(rows, &r.Strategies[r.Baseline]), caveats(r))
 }
 
 // subjectOf returns the strategy whose finding leads the report.

@@ -13,49 +13,61 @@ import (
 // cautionFormats describes each kind of [result.Caution], given the names of its subjects.
 var cautionFormats = map[result.RefKind]string{
 	result.SyncRef: "the run ends during the resync of %s. The writes during a full sync may overflow the output " +
-		"buffer and restart it forever. Try a longer --duration",
+		"buffer and restart it forever. Try a longer duration",
 	result.StaleRef: "the reads from %s are still getting older when the run ends, because replication has stopped",
 	result.ValuesRef: "a run never uses the largest values of %s, which would exceed a limit on latency. " +
 		"Give those keys their own workload",
 	result.WritesRef: "the hot keys of %s get too few writes in the run to show their stale reads. " +
 		"Give those keys their own workload",
 	result.ExpiryRef: "the keys of %s expire together after the run ends, and their readers then miss. " +
-		"Try a --duration that covers the TTL",
+		"Try a duration that covers the TTL",
 	result.RampRef: "the run ends too soon after the ramp of %s to show whether the origin keeps up. " +
-		"Try a longer --duration",
+		"Try a longer duration",
 	result.RoutesRef: "a client still routes keys of %s to a stopped node when the run ends, so the recovery " +
 		"may take longer than shown. Try a higher rate",
 	result.ForkRef: "with the copy-on-write memory of a snapshot, a node needs more memory than a %s has. " +
 		"To judge that, set node.resident_excess",
+	result.LinkRef: "the run ends before the replicas of %s have synced. Their snapshots can fill its network link " +
+		"and delay requests. Try a longer duration",
+	result.FullRef: "%s starts to evict keys after the run ends, which can lower the hit ratio. " +
+		"Try a longer duration",
+	result.JobRef: "operations of %s fail and are not repeated, so the job time is that of an incomplete job",
+	result.ErrorsRef: "the error rate of %s exceeds the limit, but other traffic dilutes it. " +
+		"To judge it, limit errors.rate{workload: NAME}",
 }
 
 // cautionLines warns of the strategies that may meet the SLO only because of what their runs leave out.
-func cautionLines(r *result.Result) []doc.Line {
+func cautionLines(rows []*result.Strategy, base *result.Strategy) []doc.Line {
 	var all messageGroups
-	for _, s := range r.Ordered() {
-		if !s.SLO.IsMet() {
-			continue
-		}
-		names := map[result.RefKind][]string{}
-		for _, c := range s.Accounting.Cautions {
-			names[c.Subject.Kind] = append(names[c.Subject.Kind], c.Subject.Name)
-		}
-		for _, kind := range slices.Sorted(maps.Keys(cautionFormats)) {
-			if names[kind] != nil {
-				all.add(s.Name, fmt.Sprintf(cautionFormats[kind], text.List(names[kind])))
-			}
-		}
-		for _, msg := range smallerMigrations(s, &r.Strategies[r.Baseline]) {
+	for _, s := range rows {
+		for _, msg := range slices.Concat(describeCautions(s), smallerMigrations(s, base)) {
 			all.add(s.Name, msg)
 		}
 	}
 	return all.lines("CAUTION")
 }
 
+// describeCautions returns a statement for each kind of caution about s, if that meets the SLO.
+func describeCautions(s *result.Strategy) (all []string) {
+	if s == nil || !s.SLO.IsMet() {
+		return nil
+	}
+	names := map[result.RefKind][]string{}
+	for _, c := range s.Accounting.Cautions {
+		names[c.Subject.Kind] = append(names[c.Subject.Kind], c.Subject.Name)
+	}
+	for _, kind := range slices.Sorted(maps.Keys(cautionFormats)) {
+		if names[kind] != nil {
+			all = append(all, fmt.Sprintf(cautionFormats[kind], text.List(names[kind])))
+		}
+	}
+	return all
+}
+
 // smallerMigrations describes the events that move as many slots with s as with a baseline that does not meet the SLO,
 // but less than half of the data. Smaller values alone do not count, because they are a real improvement.
 func smallerMigrations(s, base *result.Strategy) (all []string) {
-	if base.SLO.IsMet() {
+	if base.SLO.IsMet() || !s.SLO.IsMet() {
 		return nil
 	}
 	for _, now := range s.Migrations {

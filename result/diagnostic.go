@@ -167,6 +167,10 @@ const (
 	RampRef   RefKind = "ramp"   // the effect of the named workload's ramp on the origin
 	ForkRef   RefKind = "fork"   // the memory for a snapshot on the named node type
 	RoutesRef RefKind = "routes" // the operations of the named workload that would still go to a stopped node
+	LinkRef   RefKind = "link"   // the rest of the full syncs that can fill the link of the named primary
+	FullRef   RefKind = "full"   // the evictions once the named node is full
+	JobRef    RefKind = "job"    // the time to repeat the failed operations of the named job
+	ErrorsRef RefKind = "errors" // the error rate of the named workload, which the others dilute
 )
 
 // Refs returns the subjects of the given kind, most important first. It accepts a nil receiver.

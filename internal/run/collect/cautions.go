@@ -1,6 +1,7 @@
 package collect
 
 import (
+	"cmp"
 	"time"
 
 	"hotslot/result"
@@ -44,6 +45,29 @@ func (r *Run) maySyncOverflow(primary *node.Node) bool {
 		return limit > 0 && written*(length-grace.Seconds()) > float64(limit)
 	}
 	return exceeds(c.ReplicaBufferHard, 0) || exceeds(c.ReplicaBufferSoft, c.ReplicaBufferSoftTime)
+}
+
+// FloodedPrimaries returns the primaries whose replicas are still resynchronizing when the run ends, if their
+// snapshots and the mean traffic would fill the link for longer than the latency limit c.
+func (r *Run) FloodedPrimaries(c result.Condition) (names []string) {
+	bandwidth := float64(r.cl.Config.Network.NodeBandwidth) // A snapshot can use up any burst credit.
+	if bandwidth == 0 {
+		return nil
+	}
+	syncs := make([]float64, len(r.cl.Nodes))
+	for _, n := range r.cl.Nodes {
+		if primary := r.cl.RunningPrimaryOf(n); primary != nil && n.AwaitsResync(primary) {
+			syncs[n.PrimaryOf()]++
+		}
+	}
+	rate := cmp.Or(float64(r.cl.Config.Node.SnapshotRate), bandwidth)
+	for i, count := range syncs {
+		fills := count > 0 && float64(count*rate)+float64(r.nodes.usage(i).BytesOut)/MeasuredSeconds(r.cl) > bandwidth
+		if fills && c.IsExceededBy(1e6*count*float64(r.cl.Nodes[i].SnapshotBytes())/bandwidth) {
+			names = append(names, r.cl.NodeName(i))
+		}
+	}
+	return names
 }
 
 // AgingReplicas returns the replicas that serve reads although they have applied no writes for a second or more when

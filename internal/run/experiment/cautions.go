@@ -10,8 +10,8 @@ import (
 	"hotslot/sim/wire"
 )
 
-// cautions returns what run m has not measured, but could make it miss one of the objectives.
-func (p *runSpec) cautions(m *collect.Run, objectives []result.Condition) (all []result.Caution) {
+// cautions returns what run m has not measured, but could make it miss one of the objectives. Its outcome is out.
+func (p *runSpec) cautions(m *collect.Run, out *result.Strategy, objectives []result.Condition) (all []result.Caution) {
 	s := &p.strategy.Settings
 	add := func(kind result.RefKind, names ...string) {
 		for _, name := range names {
@@ -30,6 +30,14 @@ func (p *runSpec) cautions(m *collect.Run, objectives []result.Condition) (all [
 		}
 		if q.Topic == metric.AboutStaleness {
 			add(result.StaleRef, m.AgingReplicas(q.Selector["workload"])...)
+		}
+		if q.IsLatency() {
+			add(result.LinkRef, m.FloodedPrimaries(c)...)
+		}
+		if countsMisses(c) && s.CanEvict() && out.Cost.Evicted == 0 {
+			if n := out.FirstToFill(); n != nil && n.MemoryFullS < metric.Horizon.Seconds() {
+				add(result.FullRef, n.ID)
+			}
 		}
 		for i := range s.Workloads {
 			for _, kind := range p.workloadCautions(m, i, c) {
@@ -53,8 +61,7 @@ func (p *runSpec) workloadCautions(m *collect.Run, i int, c result.Condition) (k
 	if m.SkipsHotWrites(i, c, s.StaleTime(w)) {
 		kinds = append(kinds, result.WritesRef)
 	}
-	feelsMisses := c.Quantity.Metric == metric.HitRate || c.Quantity.Metric == metric.Misses ||
-		needsToKeepUp(c) && s.MayOverloadOrigin(w)
+	feelsMisses := countsMisses(c) || needsToKeepUp(c) && s.MayOverloadOrigin(w)
 	if feelsMisses && s.ExpiresAfterRun(w) {
 		kinds = append(kinds, result.ExpiryRef)
 	}
@@ -66,7 +73,22 @@ func (p *runSpec) workloadCautions(m *collect.Run, i int, c result.Condition) (k
 	if c.Caps(metric.RecoveryTime) && sendsToNodes && m.HasStaleRoutes(i, processes) {
 		kinds = append(kinds, result.RoutesRef)
 	}
+	errors := result.Quantity{Metric: metric.ErrorsRate, Selector: map[string]string{"workload": w.Name},
+		OutsideOutages: c.Quantity.OutsideOutages}
+	isTimed := c.Quantity.Metric == metric.JobDuration && cmp.Or(c.Quantity.Selector["workload"], w.Name) == w.Name
+	if isTimed && w.Kind.Info().Periodic && m.Value(errors) > 0 {
+		kinds = append(kinds, result.JobRef)
+	}
+	isShared := c.Quantity.Metric == metric.ErrorsRate && len(c.Quantity.Selector) == 0 && len(s.Workloads) > 1
+	if isShared && c.IsExceededBy(m.Value(errors)) && !c.IsExceededBy(m.Value(c.Quantity)) {
+		kinds = append(kinds, result.ErrorsRef)
+	}
 	return kinds
+}
+
+// countsMisses reports whether c limits the reads that find no key.
+func countsMisses(c result.Condition) bool {
+	return c.Quantity.Metric == metric.HitRate || c.Quantity.Metric == metric.Misses
 }
 
 // needsToKeepUp reports whether c rules out an overload.

@@ -313,7 +313,7 @@ func (p *runSpec) run(
 	if err = p.checkStart(ctx, seed, m, out); err != nil {
 		return nil, err
 	}
-	out.Accounting.Cautions = p.cautions(m, slos)
+	out.Accounting.Cautions = p.cautions(m, &out.Strategy, slos)
 	if o.Events {
 		out.lines = m.Lines()
 	}
