@@ -150,7 +150,7 @@ func TestCompareHarmfulTraffic(t *testing.T) {
 // One of five keys loses its TTL, so 400 values of 500 bytes leak per second.
 func TestCompareLeakOfSomeKeys(t *testing.T) {
 	const expires = "0,set,page:ID,500,600,\n"
-	before := writeApplication(t, expires, 1, 2, 3, 4, 5)
+	before := writeApplication(t, expires+"0,set,page:1,500,600,\n", 1, 2, 3, 4, 5)
 	after := writeApplication(t, expires+"0,set,page:1,500,,\n", 1, 2, 3, 4, 5)
 	traffic := wantChanges(t, result.StatusFailed, "--no-failures --fail-on-warnings "+before+" "+after).
 		Strategies[0].Traffic
