@@ -31,7 +31,6 @@ var cautionFormats = map[result.RefKind]string{
 		"and delay requests. Try a longer duration",
 	result.FullRef: "%s starts to evict keys after the run ends, which can lower the hit ratio. " +
 		"Try a longer duration",
-	result.JobRef: "operations of %s fail and are not repeated, so the job time is that of an incomplete job",
 	result.ErrorsRef: "the error rate of %s exceeds the limit, but other traffic dilutes it. " +
 		"To judge it, limit errors.rate{workload: NAME}",
 }

@@ -95,6 +95,8 @@ func DescribeOmission(o result.Omission) string {
 		return "the writes of " + o.Subject + ", which states its keys in another way"
 	case result.EventInWarmup:
 		return "what " + o.Subject + " does in the warm-up"
+	case result.UnrepeatedWork:
+		return "repeating the failed operations of " + o.Subject
 	case result.UnmovedData:
 		return "moving cluster.extra_data"
 	}

@@ -150,6 +150,7 @@ const (
 	WritesInBuffers   OmissionKind = "buffered-writes" // the workload's writes wait in the clients
 	EventInWarmup     OmissionKind = "event-in-warmup" // the event begins before the measurements do
 	UnmovedData       OmissionKind = "unmoved-data"    // the event migrates cluster.extra_data in no time
+	UnrepeatedWork    OmissionKind = "unrepeated-work" // operations of the job fail, and it ends without them
 )
 
 // NeedsSeeds reports whether t is inconclusive only because its confidence interval contains the limit.

@@ -169,7 +169,6 @@ const (
 	RoutesRef RefKind = "routes" // the operations of the named workload that would still go to a stopped node
 	LinkRef   RefKind = "link"   // the rest of the full syncs that can fill the link of the named primary
 	FullRef   RefKind = "full"   // the evictions once the named node is full
-	JobRef    RefKind = "job"    // the time to repeat the failed operations of the named job
 	ErrorsRef RefKind = "errors" // the error rate of the named workload, which the others dilute
 )
 

@@ -75,10 +75,6 @@ func (p *runSpec) workloadCautions(m *collect.Run, i int, c result.Condition) (k
 	}
 	errors := result.Quantity{Metric: metric.ErrorsRate, Selector: map[string]string{"workload": w.Name},
 		OutsideOutages: c.Quantity.OutsideOutages}
-	isTimed := c.Quantity.Metric == metric.JobDuration && cmp.Or(c.Quantity.Selector["workload"], w.Name) == w.Name
-	if isTimed && w.Kind.Info().Periodic && m.Value(errors) > 0 {
-		kinds = append(kinds, result.JobRef)
-	}
 	isShared := c.Quantity.Metric == metric.ErrorsRate && len(c.Quantity.Selector) == 0 && len(s.Workloads) > 1
 	if isShared && c.IsExceededBy(m.Value(errors)) && !c.IsExceededBy(m.Value(c.Quantity)) {
 		kinds = append(kinds, result.ErrorsRef)

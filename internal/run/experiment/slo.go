@@ -1,6 +1,7 @@
 package experiment
 
 import (
+	"cmp"
 	"math"
 	"slices"
 
@@ -49,7 +50,11 @@ func (e *experiment) judgeSLO(s *result.Strategy, settings *scenario.Settings, p
 			judged.Verdict, judged.DependsOnStart = result.Inconclusive, true
 			judged.Reason = "the run has not settled, and its start decides the verdict"
 		}
-		if omitted := settings.Omission(t.Quantity, t.IsDefault); omitted.Kind != "" && judged.Verdict == result.Pass {
+		omitted := settings.Omission(t.Quantity, t.IsDefault)
+		if !e.scenario.IsExcerpt() { // An excerpt, such as a failure test, need not complete every job.
+			omitted = cmp.Or(omitted, unrepeatedWork(s, t.Quantity))
+		}
+		if omitted.Kind != "" && judged.Verdict == result.Pass {
 			judged.Verdict, judged.Omits = result.Inconclusive, omitted
 			judged.Reason = "a run does not measure the whole effect of " + omitted.Subject
 		}
@@ -75,4 +80,16 @@ func (e *experiment) judgeSLO(s *result.Strategy, settings *scenario.Settings, p
 		slo.NeededS = needed.Seconds()
 	}
 	return slo
+}
+
+// unrepeatedWork returns a job whose time q measures although some of its operations failed, or the zero value.
+func unrepeatedWork(s *result.Strategy, q result.Quantity) result.Omission {
+	for i := range s.Workloads {
+		w := &s.Workloads[i]
+		isTimed := q.Metric == metric.JobDuration && w.Job != nil && cmp.Or(q.Selector["workload"], w.Name) == w.Name
+		if isTimed && w.Errors.Rate > 0 {
+			return result.Omission{Kind: result.UnrepeatedWork, Subject: w.Name}
+		}
+	}
+	return result.Omission{}
 }

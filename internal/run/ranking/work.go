@@ -34,6 +34,9 @@ func (c comparison) skippedWork() (all []result.TradeOff) {
 			continue
 		}
 		done := demand(w) / demand(was)
+		if isCutShort(c.s, w.Name) {
+			done *= (1 - w.Errors.Rate) / (1 - was.Errors.Rate)
+		}
 		if c.changesWorkload(w.Name, "clump", "arrivals") && !c.changesWorkload(w.Name, "rate") && w.Offered > 0 {
 			done *= was.Offered / w.Offered // The number of operations differs by chance.
 		}
@@ -98,6 +101,13 @@ func (c comparison) changesWorkload(name string, settings ...patch.Path) bool {
 
 // isActive reports whether w has any operations.
 func isActive(w *result.Workload) bool { return w.Offered+w.Throughput+w.Errors.Rate+w.Work > 0 }
+
+// isCutShort reports whether the named job of s is within a limit on its time only without its failed operations.
+func isCutShort(s *result.Strategy, job string) bool {
+	return slices.ContainsFunc(s.SLO.Thresholds, func(t result.Threshold) bool {
+		return t.Omits == result.Omission{Kind: result.UnrepeatedWork, Subject: job}
+	})
+}
 
 // demand returns the useful work per second that w asks for, so that an overloaded baseline does not lower
 // the bar. For closed-loop workers and consumers, that is the work that they do.
