@@ -49,8 +49,8 @@ func catches(before, after *scenario.Settings, changes []result.SettingChange) [
 			chosen = append(chosen, patch.Change{Path: path})
 		}
 	}
-	caveats := diff.Of(before, after, chosen).Caveats
-	return slices.Concat(caveats.Of(result.BreaksPurpose), caveats.Of(result.LastResort), caveats.Of(result.Conditional))
+	all := diff.Of(before, after, chosen).Caveats
+	return slices.Concat(all.Of(result.BreaksPurpose), all.Of(result.LastResort), all.Of(result.Conditional))
 }
 
 // changedConstants returns a warning if q has given the earlier version any of the settings as a constant of the model.
