@@ -23,6 +23,7 @@ type outage struct {
 	unserved bool          // it begins with a slot that is not served
 	failures checker.Tally // the operations that fail in it
 	ongoing  bool          // the run or the traffic ends first
+	isLatent bool          // operations would have failed in it, but need not have
 }
 
 // touches reports whether interval i of a recorder holds operations that o affects. That includes those that start
@@ -52,7 +53,10 @@ func recoveryTime(outages []outage) (took time.Duration, recovered bool) {
 // outages returns the separate outages of the run, in order. Two outages are separate if there is full
 // service between them, and the second follows another event or kill, or begins with an unserved slot.
 // Errors that merely recur, as when idle clients still have an old slot map, prolong the first.
-func (r *Run) outages() (all []outage) {
+func (r *Run) outages() []outage { return r.outagesWithout(func(outage) bool { return false }) }
+
+// outagesWithout is like outages, but leaves out some of the disruptions.
+func (r *Run) outagesWithout(isLeftOut func(outage) bool) (all []outage) {
 	faults, _ := r.faults()
 	times := r.cl.Timeline.StartTimes
 	firstFault := sim.Never
@@ -62,7 +66,7 @@ func (r *Run) outages() (all []outage) {
 	onsets := r.onsets(faults)
 	causes := slices.Concat(times, onsets)
 	recoveredAt := sim.Time(-1)
-	for _, next := range r.disruptions(firstFault) {
+	for _, next := range slices.DeleteFunc(r.disruptions(firstFault), isLeftOut) {
 		isBetween := func(at sim.Time) bool { return at > recoveredAt && at <= next.from }
 		isSeparate := next.from.Sub(recoveredAt) > clientstats.HangTime &&
 			(next.unserved || slices.ContainsFunc(causes, isBetween))
@@ -115,7 +119,8 @@ func (r *Run) excusedBy(q result.Quantity) []outage {
 	if !q.OutsideOutages {
 		return nil
 	}
-	return slices.DeleteFunc(r.outages(), func(o outage) bool { return o.ongoing && r.cl.NeverRecovers })
+	all := r.outagesWithout(func(o outage) bool { return o.isLatent }) // It would excuse only unrelated errors.
+	return slices.DeleteFunc(all, func(o outage) bool { return o.ongoing && r.cl.NeverRecovers })
 }
 
 // onsets returns the times of the faults and of all kills, in order. One event, such as a rolling restart, can
@@ -191,7 +196,7 @@ func (r *Run) shortages() (all []outage) {
 		if n.Shortages() != nil && r.needsReplicas(id) {
 			for _, s := range n.Shortages() {
 				if s.From < r.cl.Span.To {
-					all = append(all, outage{from: s.From, to: s.To, since: s.From})
+					all = append(all, outage{from: s.From, to: s.To, since: s.From, isLatent: true})
 				}
 			}
 		}
@@ -248,12 +253,12 @@ func (r *Run) hasLackedReplicas(id int) bool {
 	return failures != nil && failures[id][checker.TooFewReplicas].Failed > 0
 }
 
-// slotOn returns a slot of workload i that node id owns at the end of the run. It reports false if there is none, or if
-// the workload is idle.
+// slotOn returns a slot of workload i that the shard of node id owns at the end of the run. It reports false if there
+// is none, or if the workload is idle.
 func (r *Run) slotOn(id, i int) (slots.Slot, bool) {
 	w := r.clients.workloads[i]
 	for _, slot := range r.cl.Keys.Slots[w.First:][:w.Keys().Len()] {
-		if r.owners.final[slot] == slots.Owner(id) {
+		if r.owners.final[slot] == r.cl.Nodes[id].PrimaryOf() {
 			return slot, r.clients.groups[i].Started > 0
 		}
 	}
