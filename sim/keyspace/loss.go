@@ -88,16 +88,23 @@ func (db *DB) Erase() {
 	db.ResetTable()
 }
 
-// ErasedKeys calls yield, perhaps more than once, for each key that [DB.Erase] has removed from the node's data, even
-// if it has been written again. That history belongs to the data, so a full resync replaces it with the primary's.
-func (db *DB) ErasedKeys(yield func(wire.Key) bool) {
+// WasErased reports whether [DB.Erase] has removed key from the node's data, even if it has been written again. That
+// history belongs to the data, so a full resync replaces it with the primary's. See also [DB.HandOver].
+func (db *DB) WasErased(key wire.Key) bool {
 	for had := db.keys.erased; had != nil; had = had.erased {
-		for slot := range had.occupied {
-			for rank, key := range db.Index.KeysIn(slot) {
-				if had.hasNth(slot, rank) && !yield(key) {
-					return
-				}
-			}
+		if had.has(db.Index, db.SlotOf(key), key) {
+			return true
 		}
+	}
+	return db.Index != nil && db.Index.erased.Has(key)
+}
+
+// HandOver records that the node migrates slot, so that its erased keys stay erased on every later owner.
+func (db *DB) HandOver(slot slots.Slot) {
+	if db.keys.erased == nil || db.Index == nil {
+		return
+	}
+	for _, key := range db.Index.KeysIn(slot) {
+		db.Index.erased.Put(key, db.WasErased(key))
 	}
 }

@@ -354,6 +354,7 @@ func (db *database) importSlots(at sim.Time, t *migration.Task) {
 	source := sim.ActorID(t.Source)
 	for slot := range slots.In(t.Ranges...) {
 		db.keys.Index.MarkMoved(slot)
+		db.proc.env.payloads[source].keys.HandOver(slot)
 		db.proc.env.payloads[source].keys.EachKeyIn(slot, func(key wire.Key) {
 			t.Keys++
 			t.Bytes += int64(db.keys.Index.ValueSize(key))

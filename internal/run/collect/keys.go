@@ -5,7 +5,6 @@ import (
 	"slices"
 
 	"hotslot/result"
-	"hotslot/sim"
 	"hotslot/sim/checker"
 	"hotslot/sim/cluster"
 	"hotslot/sim/keyspace"
@@ -157,10 +156,9 @@ func (ks *keyStats) missing(reason string) float64 {
 
 // wiped returns the number of wiped keys that must be kept, at the full size of any sampled key space.
 func (ks *keyStats) wiped() (keys float64) {
-	erased := ks.erased()
 	for _, set := range ks.cl.Config.KeySets {
 		for key := set.First; set.MustBeKept && key < set.End; key++ {
-			if erased.Has(key) || ks.hasVanished(key) {
+			if ks.isWiped(key) {
 				keys += ks.cl.Keys.WeightOf(key)
 			}
 		}
@@ -168,29 +166,20 @@ func (ks *keyStats) wiped() (keys float64) {
 	return math.Round(keys)
 }
 
-// erased returns the keys that a restart has removed from the data that the cluster ends up serving.
-func (ks *keyStats) erased() (keys sim.Bitset[wire.Key]) {
-	for i, n := range ks.cl.Nodes {
-		if n.Serving() && slices.Contains(ks.owners.final[:], slots.Owner(i)) {
-			for key := range n.DB().ErasedKeys {
-				keys.Put(key, true)
-			}
-		}
-	}
-	return keys
-}
-
-// hasVanished reports whether key should have existed throughout the run, but its slot is served without it, as by a
-// node that never had it. A newer key may be among the last writes that any failover loses. A copy on a replica lasts
-// only until the next resync.
-func (ks *keyStats) hasVanished(key wire.Key) bool {
-	if ks.exists(key) || ks.cl.Index.WasEverGone(key) {
-		return false
-	}
+// isWiped reports whether a restart has erased key from the data that the cluster ends up serving, or whether its slot
+// is served by a node that never had it. That leaves out the last writes, which any failover loses. A copy on a replica
+// lasts only until the next resync.
+func (ks *keyStats) isWiped(key wire.Key) bool {
 	slot := ks.cl.Keys.Slots[key]
 	owner := ks.owners.final[slot]
+	if owner == slots.None || !ks.cl.Nodes[owner].Serving() {
+		return false
+	}
+	if ks.cl.Nodes[owner].DB().WasErased(key) {
+		return true
+	}
 	servesKey := func(n *node.Node) bool { return n.Serving() && n.DB().Has(slot, key) } // as a migration's target
-	return owner != slots.None && ks.cl.Nodes[owner].Serving() && ks.cl.Index.Loss(key) > keyspace.Migrated &&
+	return !ks.exists(key) && !ks.cl.Index.WasEverGone(key) && ks.cl.Index.Loss(key) > keyspace.Migrated &&
 		!slices.ContainsFunc(ks.cl.Nodes, servesKey)
 }
 
