@@ -386,7 +386,7 @@ func loadAnswer(c *result.Capacity) string {
 	var winner string
 	if i := slices.IndexFunc(c.Strategies, func(s result.StrategyCapacity) bool { return s.Name == c.Winner }); i >= 0 {
 		best, bound := &c.Strategies[i], "up to"
-		if best.IsUnlimited() {
+		if best.IsUnlimited() || best.Limit.Strategy != nil && lacksEvidence(best.Limit.Strategy) {
 			bound = "at least"
 		}
 		winner = withCaveats(fmt.Sprintf("%s handles %s %s, which is %gx the current load",
