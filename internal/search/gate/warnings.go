@@ -40,17 +40,24 @@ func lostSafeguards(s *result.StrategyChanges, model result.Model) (all []result
 	return all
 }
 
-// catches returns the value of [result.StrategyChanges.Catches]. It takes what a workload declares about its data at
-// its word, and leaves the risks to data to lostSafeguards.
+// catches returns the value of [result.StrategyChanges.Catches]. A catch that one setting brings starts with its path.
+// It takes what a workload declares about its data at its word, and leaves the risks to data to lostSafeguards.
 func catches(before, after *scenario.Settings, changes []result.SettingChange) []string {
-	var chosen patch.Patch
+	of := func(chosen ...patch.Change) []string {
+		c := diff.Of(before, after, chosen).Caveats
+		return slices.Concat(c.Of(result.BreaksPurpose), c.Of(result.LastResort), c.Of(result.Conditional))
+	}
+	all := of()
 	for _, c := range changes {
 		if path := patch.Path(c.Path); diff.Lookup(path) != nil {
-			chosen = append(chosen, patch.Change{Path: path})
+			for _, clause := range of(patch.Change{Path: path}) {
+				if !slices.Contains(all, clause) {
+					all = append(all, c.Path+": "+clause)
+				}
+			}
 		}
 	}
-	all := diff.Of(before, after, chosen).Caveats
-	return slices.Concat(all.Of(result.BreaksPurpose), all.Of(result.LastResort), all.Of(result.Conditional))
+	return all
 }
 
 // changedConstants returns a warning if q has given the earlier version any of the settings as a constant of the model.
