@@ -167,12 +167,16 @@ func (r *Run) FullestContainer() Container {
 
 // ForkExceeds reports whether some node with a maxmemory needs more than the given bytes only because it forks.
 func (r *Run) ForkExceeds(memory int64) bool {
-	if r.cl.Config.Node.Maxmemory == 0 {
+	// A fork copies at most all of the data, and the projection is slow with millions of keys.
+	if r.cl.Config.Node.Maxmemory == 0 || 2*slices.Max(r.nodes.each(r.dataOn)) <= float64(memory) {
 		return false
 	}
 	c := r.fullestContainer()
 	return c.Data <= float64(memory) && c.Bytes() > float64(memory)
 }
+
+// dataOn returns the bytes of data that node i holds, or is projected to hold.
+func (r *Run) dataOn(i int) float64 { return max(r.nodes.memory(i), r.projections[i].used) }
 
 func (r *Run) fullestContainer() (fullest Container) {
 	c := &r.cl.Config
@@ -187,7 +191,7 @@ func (r *Run) fullestContainer() (fullest Container) {
 		}
 		container := Container{
 			Node:   i,
-			Data:   max(r.nodes.memory(i), r.projections[i].used),
+			Data:   r.dataOn(i),
 			Excess: float64(c.ResidentExcess),
 			Copied: float64(own),
 		}
