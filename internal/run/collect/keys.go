@@ -175,7 +175,11 @@ func (ks *keyStats) isWiped(key wire.Key) bool {
 	if owner == slots.None || !ks.cl.Nodes[owner].Serving() {
 		return false
 	}
-	if ks.cl.Nodes[owner].DB().WasErased(key) {
+	erasedIt := func(n *node.Node) bool {
+		return n.Serving() && n.DB().WasErased(key) && slices.Contains(ks.owners.final[:], slots.Owner(n.ID()))
+	}
+	// While a slot migrates, its keys are on two shards.
+	if ks.cl.Nodes[owner].DB().WasErased(key) || ks.cl.Index.Moved(slot) && slices.ContainsFunc(ks.cl.Nodes, erasedIt) {
 		return true
 	}
 	servesKey := func(n *node.Node) bool { return n.Serving() && n.DB().Has(slot, key) } // as a migration's target
