@@ -290,8 +290,13 @@ func (p *problem) handOver() (all edit) {
 		if replicas != nil && p.Cluster.NumSentinels() > 0 {
 			replicas = []string{"sentinel 0"} // SENTINEL FAILOVER goes to a Sentinel, which chooses the replica.
 		}
-		all = all.plus(set("do", "failover").and("at", max(at/2, at-lead)).and("node", replicas).
-			under(patch.Event("handover-before-" + e.Name)).
+		start := max(at/2, at-lead)
+		if at > p.Warmup { // The pause of the handover must be measured.
+			start = max(start, p.Warmup)
+		}
+		all = all.plus(set("do", "failover").and("at", start).and("node", replicas).
+			under(patch.Event("handover-before-"+e.Name)).
+			tradeOffIf(start < p.Warmup, "its pause falls in the warm-up, and is not measured").
 			onlyIf(replicas != nil))
 	}
 	return all.onlyIf(p.canFailOver())
