@@ -90,7 +90,8 @@ func (c *Checker) locate(p *KeyPlacement, holders []int, slot slots.Slot, rank i
 			atOwner = atOwner || slots.Owner(id) == owner
 		}
 	}
-	expires := c.Nodes[min(int(owner), len(c.Nodes)-1)].DB().Expires
+	db := c.Nodes[min(int(owner), len(c.Nodes)-1)].DB()
+	expires := db.Expires
 	switch moved := c.Index.Moved(slot); {
 	case moved && primaries > 1:
 		p.Duplicated++
@@ -98,6 +99,9 @@ func (c *Checker) locate(p *KeyPlacement, holders []int, slot slots.Slot, rank i
 		p.Stranded++
 	case !anywhere && !c.Index.Gone(key) && (expires == nil || expires.At[key] > c.Sched.Now()):
 		loss := c.Index.Loss(key)
+		if loss == keyspace.Dropped && db.WasErased(key) { // A restart lost it first, and a stale copy was dropped.
+			loss = keyspace.Erased
+		}
 		if down {
 			loss = keyspace.Down
 		}
