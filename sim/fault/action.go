@@ -328,7 +328,8 @@ var actions = []Action{
 		requires(`policy = "allkeys-lfu"`),
 
 	define(DoClusterFix, Operation|Migrates|ClusterOnly, "batch_size timeout reply_timeout",
-		"close open slots and assign owners to uncovered slots (redis-cli --cluster fix)",
+		"close open slots and assign owners to uncovered slots (redis-cli --cluster fix); as with "+
+			"--cluster-fix-with-unreachable-masters, that includes the slots of a primary that is down",
 		target.moveSlots),
 }
 

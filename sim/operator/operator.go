@@ -47,6 +47,8 @@ type Observer interface {
 	Happened(wire.Event)
 	MoveStarted(migration.Move)
 	MoveDone(migration.Move) // not called for a move that is interrupted, or fails before the handover
+	// SlotsEdited is called for the slots that a repair takes from an unreachable primary, without their keys.
+	SlotsEdited(ranges ...slots.Range)
 }
 
 // Register adds the operator to the scheduler. Call it after creating the clients, because
@@ -110,12 +112,18 @@ func (o *Operator) start(now sim.Time, t *Task, plan *migration.Plan) {
 }
 
 // fix starts a job that closes open slots and assigns uncovered ones (redis-cli --cluster
-// fix).
+// fix --cluster-fix-with-unreachable-masters).
 func (o *Operator) fix(now sim.Time, t *Task) {
 	primaries := o.Primaries()
 	if len(primaries) == 0 {
 		o.Refuse(now, t, "no primary is reachable")
 		return
+	}
+	view := o.Nodes[primaries[0]].SlotMap()
+	for id := range o.Nodes {
+		if owner := slots.Owner(id); !slices.Contains(primaries, owner) {
+			o.Observer.SlotsEdited(slots.Ranges(view, owner)...)
+		}
 	}
 	j := o.newJob(now, t)
 	j.fixer = migration.NewFixer(j.tool, primaries)
