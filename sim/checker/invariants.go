@@ -127,7 +127,7 @@ func (c *Checker) checkKeys() string {
 }
 
 // checkPlacement checks that migrations have left every key on the owner of its slot, and no slot open. It exempts
-// only the slots whose own migration did not finish or was disturbed, and those that were edited by hand.
+// only the slots whose own migration did not finish or was disturbed, and those passed to [Checker.SlotsEdited].
 func (c *Checker) checkPlacement() string {
 	if !c.MigratesSlots {
 		return ""
@@ -144,7 +144,7 @@ func (c *Checker) checkPlacement() string {
 	healthy := c.locateKeys(exempt)
 	missing := healthy.Missing - healthy.Losses[keyspace.Dropped]
 	if c.Behavior.TracksUnclaimedSlots { // Otherwise a stale UPDATE can take a migrated slot back.
-		missing += p.Losses[keyspace.Dropped]
+		missing += p.Losses[keyspace.Dropped] - p.maybeStale
 	}
 	if p.Duplicated+p.Stranded+missing+open > 0 {
 		return fmt.Sprintf("undisturbed migrations left %d keys duplicated, %d stranded, "+

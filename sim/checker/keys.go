@@ -17,7 +17,8 @@ type KeyPlacement struct {
 	Missing  int                         // keys that no running node has, excluding deleted, evicted and expired keys
 	Losses   [keyspace.NumLossCauses]int // missing keys, broken down by how the last copy was lost
 
-	weight float64 // Missing before it is rounded; a key of a sample counts for all that it represents
+	weight     float64 // Missing before it is rounded; a key of a sample counts for all that it represents
+	maybeStale int     // dropped keys that a restart had erased before, so that only a replica's old copy may have gone
 }
 
 // LocateKeys counts the keys that are duplicated, stranded or missing.
@@ -99,9 +100,6 @@ func (c *Checker) locate(p *KeyPlacement, holders []int, slot slots.Slot, rank i
 		p.Stranded++
 	case !anywhere && !c.Index.Gone(key) && (expires == nil || expires.At[key] > c.Sched.Now()):
 		loss := c.Index.Loss(key)
-		if loss == keyspace.Dropped && db.WasErased(key) { // A restart lost it first, and a stale copy was dropped.
-			loss = keyspace.Erased
-		}
 		if down {
 			loss = keyspace.Down
 		}
@@ -109,6 +107,9 @@ func (c *Checker) locate(p *KeyPlacement, holders []int, slot slots.Slot, rank i
 		keys := int(math.Round(p.weight)) - p.Missing
 		p.Missing += keys
 		p.Losses[loss] += keys
+		if loss == keyspace.Dropped && db.WasErased(key) {
+			p.maybeStale += keys
+		}
 	}
 }
 

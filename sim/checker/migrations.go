@@ -50,7 +50,7 @@ func (c *Checker) MoveDone(m migration.Move) {
 	t.moved.Put(m.Range, true)
 }
 
-// SlotsEdited records a manual command that can separate slots from their keys or leave them open, such as
+// SlotsEdited records a command or a repair that can separate slots from their keys or leave them open, such as
 // CLUSTER ADDSLOTS, CLUSTER SETSLOT or MIGRATE.
 func (c *Checker) SlotsEdited(ranges ...slots.Range) {
 	for _, r := range ranges {

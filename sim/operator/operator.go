@@ -47,7 +47,7 @@ type Observer interface {
 	Happened(wire.Event)
 	MoveStarted(migration.Move)
 	MoveDone(migration.Move) // not called for a move that is interrupted, or fails before the handover
-	// SlotsEdited is called for the slots that a repair takes from an unreachable primary, without their keys.
+	// SlotsEdited is called for the slots that a repair may take from an unreachable primary, without their keys.
 	SlotsEdited(ranges ...slots.Range)
 }
 
