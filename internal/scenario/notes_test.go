@@ -310,7 +310,7 @@ func TestNotesOnWhatARunLeavesOut(t *testing.T) {
 	}
 }
 
-// A scenario that depends on what a library's model gets wrong, or on what was never measured, says so.
+// A scenario gets a note if it relies on library behavior that is unmeasured or known to be modeled incorrectly.
 func TestLibraryTrialNotes(t *testing.T) {
 	const (
 		sentinel = `cluster = { kind = "sentinel", replicas = 1 }; `

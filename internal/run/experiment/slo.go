@@ -82,7 +82,7 @@ func (e *experiment) judgeSLO(s *result.Strategy, settings *scenario.Settings, p
 	return slo
 }
 
-// unrepeatedWork returns a job whose time q measures although some of its operations failed, or the zero value.
+// unrepeatedWork returns an omission if q is the duration of a job with failed operations, or else the zero value.
 func unrepeatedWork(s *result.Strategy, q result.Quantity) result.Omission {
 	for i := range s.Workloads {
 		w := &s.Workloads[i]
