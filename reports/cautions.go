@@ -33,6 +33,8 @@ var cautionFormats = map[result.RefKind]string{
 		"Try a longer duration",
 	result.ErrorsRef: "the error rate of %s exceeds the limit, but other traffic dilutes it. " +
 		"To judge it, limit errors.rate{workload: NAME}",
+	result.FlushRef: "the keys that FLUSHALL deletes in event %s are gone, but do not count as lost writes or " +
+		"wiped keys. To judge their loss, limit hit_rate",
 }
 
 // cautionLines warns of the strategies that may meet the SLO only because of what their runs leave out.

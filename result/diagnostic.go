@@ -170,6 +170,7 @@ const (
 	LinkRef   RefKind = "link"   // the rest of the full syncs that can fill the link of the named primary
 	FullRef   RefKind = "full"   // the evictions once the named node is full
 	ErrorsRef RefKind = "errors" // the error rate of the named workload, which the others dilute
+	FlushRef  RefKind = "flush"  // the keys that the named event deletes
 )
 
 // Refs returns the subjects of the given kind, most important first. It accepts a nil receiver.
