@@ -161,7 +161,8 @@ func (s *Settings) libraryNotes() (notes []string) {
 				"The results assume client.%s = %s", release, situation, setting, patch.Literal(value)))
 		}
 	}
-	if s.Cluster.NumSentinels() > 0 && s.Proxy.Pods == 0 && s.Provider() == "" && s.hasOutage() {
+	failsOver := s.hasOutage() || slices.ContainsFunc(s.Events, s.silencesPrimary)
+	if s.Cluster.NumSentinels() > 0 && s.Proxy.Pods == 0 && s.Provider() == "" && failsOver {
 		assume("Sentinel", "subscribe_to_sentinels", c.SubscribeToSentinels)
 		notes = append(notes, s.sentinelTrialNotes()...)
 	}
@@ -189,9 +190,10 @@ func (s *Settings) sentinelTrialNotes() (notes []string) {
 	shows := func(trial string) bool {
 		return slices.ContainsFunc(releasesFrom(s.Client.Library), func(r string) bool { return hasTrial(r, trial) })
 	}
-	if slices.ContainsFunc(s.Events, silencesPrimary) && shows("keeps-dialing") {
-		notes = append(notes, fmt.Sprintf("client.library: with Sentinel, the real %s keeps dialing a silent host "+
-			"after the failover, so its recovery time and latency can be many seconds higher", s.LibraryName()))
+	if slices.ContainsFunc(s.Events, s.silencesPrimary) && shows("keeps-dialing") {
+		notes = append(notes, fmt.Sprintf("client.library: with Sentinel, the real %s keeps dialing after the "+
+			"failover if the old host is silent or its listen backlog is full, so its recovery time and latency can "+
+			"be many seconds higher", s.LibraryName()))
 	}
 	if pool := &s.Client.Pool; (pool.KeepOpen || pool.InitialSize > 0) && shows("fails-despite-idle-connections") {
 		notes = append(notes, fmt.Sprintf("client.pool: keep_open and initial_size hide errors that the real %s has "+
@@ -201,14 +203,15 @@ func (s *Settings) sentinelTrialNotes() (notes []string) {
 }
 
 // silencesPrimary reports whether e can leave the clients' attempts to connect to a primary unanswered.
-func silencesPrimary(e fault.Event) bool {
+func (s *Settings) silencesPrimary(e fault.Event) bool {
 	isClient := func(p fault.Selector) bool { return p.Kind == fault.AtClients || p.Kind == fault.AtClient }
 	others := []fault.SelectorKind{
 		fault.AtReplica, fault.AtReplicas, fault.AtReplicaOfSlot, fault.AtSentinel, fault.AtSentinels,
 	}
 	mayBePrimary := func(p fault.Selector) bool { return !slices.Contains(others, p.Kind) }
 	cutsOffClients := e.Do.Has(fault.Partitions) && slices.ContainsFunc(slices.Concat(e.Nodes, e.Others), isClient)
-	isSilent := e.Do == fault.DoCrashHost || cutsOffClients
+	stopsAccepting := e.Do.Has(fault.Freezes) || e.Do.Has(fault.Blocks) && e.Duration > s.Cluster.DownAfter
+	isSilent := e.Do == fault.DoCrashHost || cutsOffClients || stopsAccepting
 	return isSilent && !e.When.Never() && slices.ContainsFunc(e.Nodes, mayBePrimary)
 }
 

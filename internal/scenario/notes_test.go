@@ -319,11 +319,15 @@ func TestLibraryTrialNotes(t *testing.T) {
 		kill     = event + `do = "kill"; node = "primary 0"`
 		crash    = event + `do = "crash-host"; node = "primary 0"`
 		cut      = event + `do = "partition"; node = "primary 0"`
+		stall    = `[event.e]; at = "2s"; do = "stall"; node = "primary 0"; block_time = `
 	)
 	for _, test := range []struct{ library, settings, want string }{
 		{"go-redis", sentinel + crash, "keeps dialing"},
 		{"go-redis@9.7", sentinel + crash, "keeps dialing"},
 		{"go-redis", sentinel + cut + `; from = "clients"`, "keeps dialing"},
+		{"go-redis", sentinel + event + `do = "freeze"; node = "primary 0"`, "backlog is full"},
+		{"go-redis", sentinel + stall + `"1m"`, "backlog is full"},
+		{"go-redis", sentinel + stall + `"1s"`, ""},
 		{"go-redis", sentinel + cut, ""},
 		{"go-redis", sentinel + kill, ""},
 		{"go-redis", sentinel + event + `do = "crash-host"; node = "replica 0.0"`, ""},
