@@ -170,7 +170,7 @@ func capacitySections(c *result.Capacity) []doc.Block {
 	}
 	s.Add("SLO", limitList(c))
 	s.Lines = append(s.Lines, reservedHeadroom(c)...)
-	var leftOut, catches messageGroups
+	var leftOut, catches, cautions messageGroups
 	for _, strategy := range c.Strategies {
 		all := catchesOf(&result.Strategy{OtherQuestion: strategy.OtherQuestion, Caveats: strategy.Caveats})
 		isInAnswer := strategy.Name == c.Winner && c.Vary == ""
@@ -180,8 +180,11 @@ func capacitySections(c *result.Capacity) []doc.Block {
 		if list := LeftOut(&strategy.Target); list != "" {
 			leftOut.add(strategy.Name, list)
 		}
+		for _, msg := range describeCautions(strategy.Cautions) {
+			cautions.add(strategy.Name, msg)
+		}
 	}
-	s.Lines = slices.Concat(s.Lines, catches.lines("CAVEAT"), leftOut.lines("LEFT OUT"))
+	s.Lines = slices.Concat(s.Lines, cautions.lines("CAUTION"), catches.lines("CAVEAT"), leftOut.lines("LEFT OUT"))
 	if c.Killed != "" {
 		s.Add("FAILURE", c.Killed+" (the SLO must be met again within the limit on recovery_time)")
 	}

@@ -41,20 +41,39 @@ var cautionFormats = map[result.RefKind]string{
 func cautionLines(rows []*result.Strategy, base *result.Strategy) []doc.Line {
 	var all messageGroups
 	for _, s := range rows {
-		for _, msg := range slices.Concat(describeCautions(s), smallerMigrations(s, base)) {
+		for _, msg := range slices.Concat(cautionsOf(s), smallerMigrations(s, base)) {
 			all.add(s.Name, msg)
 		}
 	}
 	return all.lines("CAUTION")
 }
 
-// describeCautions returns a statement for each kind of caution about s, if that meets the SLO.
-func describeCautions(s *result.Strategy) (all []string) {
+// PlanCautions warns of the plans of a review that may pass only because of what their runs leave out.
+func PlanCautions(plans []result.Plan) []doc.Line {
+	var all messageGroups
+	for _, p := range plans {
+		if p.Verdict == result.Fail {
+			continue
+		}
+		for _, msg := range describeCautions(p.Cautions()) {
+			all.add(p.Name(), msg)
+		}
+	}
+	return all.lines("CAUTION")
+}
+
+// cautionsOf describes the cautions about s, if that meets the SLO.
+func cautionsOf(s *result.Strategy) []string {
 	if s == nil || !s.SLO.IsMet() {
 		return nil
 	}
+	return describeCautions(s.Accounting.Cautions)
+}
+
+// describeCautions returns a statement for each kind of caution.
+func describeCautions(cautions []result.Caution) (all []string) {
 	names := map[result.RefKind][]string{}
-	for _, c := range s.Accounting.Cautions {
+	for _, c := range cautions {
 		names[c.Subject.Kind] = append(names[c.Subject.Kind], c.Subject.Name)
 	}
 	for _, kind := range slices.Sorted(maps.Keys(cautionFormats)) {

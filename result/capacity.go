@@ -82,6 +82,8 @@ type StrategyCapacity struct {
 	// as in [Strategy]
 	OtherQuestion []TradeOff `json:"other_question,omitempty"`
 	Caveats       Caveats    `json:"caveats,omitempty"`
+	// of the runs at the answer
+	Cautions []Caution `json:"cautions,omitempty"`
 
 	Target
 }

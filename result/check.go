@@ -26,7 +26,8 @@ type Check struct {
 	Monthly *MonthlyCost `json:"monthly_cost,omitempty"` // nil without prices or a node type
 	Failure *Failure     `json:"failure,omitempty"`      // nil unless nodes fail
 	// NeededSeconds is the time that the bursts, rare commands or long jobs take to show, if the run is shorter.
-	NeededSeconds float64 `json:"needed_duration_s,omitzero"`
+	NeededSeconds float64   `json:"needed_duration_s,omitzero"`
+	Cautions      []Caution `json:"cautions,omitempty"`
 
 	Strategy *Strategy `json:"-"` // all of its metrics; nil after decoding from JSON
 }
@@ -130,6 +131,18 @@ func (all Checks) Runs() (runs []PlainRun) {
 		}
 	}
 	return runs
+}
+
+// Cautions returns those of all checks, without duplicates.
+func (all Checks) Cautions() (cautions []Caution) {
+	for _, check := range all {
+		for _, c := range check.Cautions {
+			if !slices.Contains(cautions, c) {
+				cautions = append(cautions, c)
+			}
+		}
+	}
+	return cautions
 }
 
 // A Target lists the thresholds of a capacity search or a review.

@@ -371,6 +371,15 @@ func (p *Plan) Changes() (all []Change) {
 	return all
 }
 
+// Cautions returns those of the runs that have measured the stages of p, apart from their failures.
+func (p *Plan) Cautions() []Caution {
+	var all Checks
+	for _, s := range p.Stages {
+		all = append(all, s.Cell.Checks...)
+	}
+	return all.Cautions()
+}
+
 // A Bill is the cost of some period. An amount is 0 if its price is unknown.
 type Bill struct {
 	Nodes    float64 `json:"nodes"`

@@ -279,6 +279,7 @@ func (t *Trial) Check(s *result.Strategy) *result.Check {
 		Memory:     s.Cost.MemoryNeeded,
 		Machines:   s.Cost.Machines,
 		Monthly:    s.Cost.Monthly,
+		Cautions:   s.Accounting.Cautions,
 		Strategy:   s,
 	}
 	if !s.HasLatency() || s.Overloaded {

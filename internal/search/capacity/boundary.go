@@ -117,7 +117,7 @@ func conclude(target result.Target, estimate, b Boundary, err error) *result.Str
 		normal := p.Checks[0]
 		c.Factor[0], c.Rate[0] = result.Number(normal.Load), result.Number(normal.Throughput)
 		c.RequiredValue, c.Footprint = p.Value, normal.Strategy.Footprint()
-		c.Runs = p.named("at max")
+		c.Runs, c.Cautions = p.named("at max"), p.Cautions()
 		c.CPU, c.Memory = normal.CPU, normal.Memory
 		c.Failure = p.Checks[len(p.Checks)-1].Failure
 		price, isComplete := normal.Monthly.Total()
