@@ -135,7 +135,9 @@ func defaultSLO(s *Settings, strategy string) (all []threshold.Threshold) {
 		return !e.When.Never() && e.Do.Has(fault.Partitions) || s.returnsEmpty(e)
 	})
 	mustKeepWrites := !hasOutage || risksData
-	restarts := slices.ContainsFunc(s.Events, func(e fault.Event) bool { return e.Restarts() && !e.When.Never() })
+	mayWipe := slices.ContainsFunc(s.Events, func(e fault.Event) bool {
+		return (e.Restarts() || e.Do.Has(fault.AssignsSlots)) && !e.When.Never()
+	})
 	crashesClient := slices.ContainsFunc(s.Events, func(e fault.Event) bool {
 		return e.Do == fault.DoCrashClient && !e.When.Never()
 	})
@@ -153,7 +155,7 @@ func defaultSLO(s *Settings, strategy string) (all []threshold.Threshold) {
 	add(len(s.Workloads) > 1, metric.WorkloadsFailing, when+"== 0")
 	add(hasLoad && hasOutage, metric.Unanswered, "== 0") // Their callers do not recover with the service.
 	add(hasLoad && mustKeepWrites, metric.LostWrites, "== 0")
-	add(keepsKeys && restarts, metric.KeysWiped, "== 0")
+	add(keepsKeys && mayWipe, metric.KeysWiped, "== 0")
 	add(buffersWrites && crashesClient && !mustKeepWrites, metric.BufferLost, "== 0") // lost_writes includes it
 	add(hasFault, metric.RecoveryTime, "< 60s")
 	add(movesSlots && s.Cluster.HasSlots(), metric.MigrationFailed, "== 0")

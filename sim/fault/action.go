@@ -93,7 +93,7 @@ const (
 	Partitions   // that network is cut
 	DeletesKeys  // keys are deleted on purpose, so misses are expected
 	Migrates     // the operator's tool migrates slots
-	AssignsSlots // a node receives slots without their keys
+	AssignsSlots // a node can receive slots without their keys
 	Promotes     // a replica takes over, which pauses or redirects the clients of its primary
 	AddsReplicas // the targets can become replicas
 
@@ -327,7 +327,7 @@ var actions = []Action{
 		onNodes(func(t target) { t.node.DB().SetPolicy(t.Policy) })).
 		requires(`policy = "allkeys-lfu"`),
 
-	define(DoClusterFix, Operation|Migrates|ClusterOnly, "batch_size timeout reply_timeout",
+	define(DoClusterFix, Operation|Migrates|ClusterOnly|AssignsSlots, "batch_size timeout reply_timeout",
 		"close open slots and assign owners to uncovered slots (redis-cli --cluster fix); as with "+
 			"--cluster-fix-with-unreachable-masters, that includes the slots of a primary that is down",
 		target.moveSlots),

@@ -108,3 +108,19 @@ func (db *DB) HandOver(slot slots.Slot) {
 		db.Index.erased.Put(key, db.WasErased(key))
 	}
 }
+
+// Adopt records that the node is assigned slot without a migration. If it has none of the slot's keys, those that
+// should exist are abandoned. Otherwise it already served the slot, or a repair is about to gather the keys on it.
+func (db *DB) Adopt(slot slots.Slot) {
+	if db.Index == nil || db.HasKeysIn(slot) {
+		return
+	}
+	for _, key := range db.Index.KeysIn(slot) {
+		if !db.Index.Gone(key) {
+			db.Index.abandoned.Put(key, true)
+		}
+	}
+}
+
+// WasAbandoned reports whether [DB.Adopt] has left key behind, even if it has been written again.
+func (x *Index) WasAbandoned(key wire.Key) bool { return x.abandoned.Has(key) }

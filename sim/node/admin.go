@@ -57,7 +57,7 @@ func (a *Admin) Claim(now sim.Time, ranges []slots.Range, epoch uint64) {
 
 // AddSlots sends CLUSTER ADDSLOTS.
 func (a *Admin) AddSlots(now sim.Time, ranges []slots.Range) {
-	a.send(now, func(at sim.Time) { a.bus.state.AddSlots(at, ranges, a.bus.facts(), a.bus.out()) })
+	a.send(now, func(at sim.Time) { a.bus.addSlots(at, ranges, a.keys) })
 }
 
 // DelSlots sends CLUSTER DELSLOTS.

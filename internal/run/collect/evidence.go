@@ -111,6 +111,16 @@ func (r *Run) Exists(key wire.Key) bool { return r.keys.exists(key) }
 // MissingKeys returns the number of keys that are on no node, although no client deleted them.
 func (r *Run) MissingKeys() int { return r.keys.locations().Missing }
 
+// AbandonedKeys returns the number of keys, of any purpose, whose slots were assigned to a node without them.
+func (r *Run) AbandonedKeys() (keys float64) {
+	for key := range wire.Key(len(r.cl.Keys.Slots)) {
+		if r.cl.Index.WasAbandoned(key) {
+			keys += r.cl.Keys.WeightOf(key)
+		}
+	}
+	return keys
+}
+
 // WipedKeys returns the value of the metric keys.wiped.
 func (r *Run) WipedKeys() float64 { return r.keys.wiped() }
 

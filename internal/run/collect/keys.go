@@ -158,7 +158,7 @@ func (ks *keyStats) missing(reason string) float64 {
 func (ks *keyStats) wiped() (keys float64) {
 	for _, set := range ks.cl.Config.KeySets {
 		for key := set.First; set.MustBeKept && key < set.End; key++ {
-			if ks.isWiped(key) {
+			if ks.isWiped(key) || ks.cl.Index.WasAbandoned(key) {
 				keys += ks.cl.Keys.WeightOf(key)
 			}
 		}

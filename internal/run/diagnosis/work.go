@@ -607,7 +607,25 @@ func (p *pass) durationOf(m *operator.Migration) time.Duration {
 	return min(m.Ended, p.cl.Span.To).Sub(m.Started)
 }
 
+// reportAbandonedKeys reports the keys that a repair leaves behind when it assigns their slots to other nodes.
+func (p *pass) reportAbandonedKeys() {
+	var events []result.Ref
+	for i, e := range p.cl.Config.Events {
+		if e.Do.Has(fault.AssignsSlots) && p.cl.Timeline.StartTimes[i] != sim.Never {
+			events = union(events, refs(eventRef(cmp.Or(e.Original, e.Name))))
+		}
+	}
+	if events == nil {
+		return
+	}
+	if keys := p.AbandonedKeys(); keys > 0 {
+		p.report(result.DataLoss, events, "slots are assigned to nodes that lack their data, which abandons %s",
+			count("keys", keys, "key")).accountsFor(p, 1, metric.KeysWiped)
+	}
+}
+
 func detectMigration(p *pass) {
+	p.reportAbandonedKeys()
 	m := p.longestMigration()
 	if m == nil {
 		return
