@@ -71,15 +71,17 @@ func (r *Run) FloodedPrimaries(c result.Condition) (names []string) {
 }
 
 // AgingReplicas returns the replicas that serve reads although they have applied no writes for a second or more when
-// the run ends. The stale reads of the named workload, or of all, must have aged with them.
+// the run ends. If a workload is named, it must have had a stale read.
 func (r *Run) AgingReplicas(workload string) (names []string) {
 	for i, samples := range r.cl.OffsetSamples {
 		n := r.cl.Nodes[i]
-		if r.cl.RunningPrimaryOf(n) == nil || !n.Awake() || r.nodes.keyedCommands(i, false) == 0 {
+		primary := r.cl.RunningPrimaryOf(n)
+		if primary == nil || !n.Awake() || r.nodes.keyedCommands(i, false) == 0 {
 			continue
 		}
 		stalled := seconds(r.cl.Span.To) * float64(stalledSamples(samples)) / float64(len(samples))
-		if stalled >= 1 && r.clients.stalestRead(workload)/1e6 > 0.75*stalled {
+		mayBeStale := r.clients.stalestRead(workload) > 0 || workload == "" && n.Offset() < primary.Offset()
+		if stalled >= 1 && mayBeStale {
 			names = append(names, r.cl.NodeName(i))
 		}
 	}
