@@ -19,12 +19,29 @@ import (
 // as a TTL longer than the run. A note that applies to only some strategies names
 // them.
 func (s *Scenario) Notes() []string {
-	var texts []string
+	texts := s.mergeNotes(func(one *Strategy) []string {
+		return slices.Concat(one.Settings.notes(), s.fixedSettingNotes(one), one.Settings.random.notes(s.Seed))
+	})
+	const long = 10 * time.Minute
+	if cpu := s.EstimateCPU(); cpu > long {
+		texts = append(texts,
+			fmt.Sprintf("seeds: the runs need about %s of CPU time in total. Use fewer seeds, a shorter "+
+				"duration, or --max-time", cpu.Round(time.Minute)))
+	}
+	return append(texts, s.unusedSettingNotes()...)
+}
+
+// ModelNotes returns those of [Scenario.Notes] that say where the model of a library or a recording falls short.
+// They also apply to searches and comparisons.
+func (s *Scenario) ModelNotes() []string {
+	return s.mergeNotes(func(one *Strategy) []string { return one.Settings.modelNotes() })
+}
+
+// mergeNotes returns the notes of all strategies, each once.
+func (s *Scenario) mergeNotes(notesOf func(*Strategy) []string) (texts []string) {
 	affected := map[string][]string{}
 	for i := range s.Strategies {
-		settings := &s.Strategies[i].Settings
-		all := slices.Concat(settings.notes(), s.fixedSettingNotes(&s.Strategies[i]), settings.random.notes(s.Seed))
-		for _, text := range all {
+		for _, text := range notesOf(&s.Strategies[i]) {
 			if affected[text] == nil {
 				texts = append(texts, text)
 			}
@@ -36,13 +53,7 @@ func (s *Scenario) Notes() []string {
 			texts[i] += " (applies to " + firstNames(names) + ")"
 		}
 	}
-	const long = 10 * time.Minute
-	if cpu := s.EstimateCPU(); cpu > long {
-		texts = append(texts,
-			fmt.Sprintf("seeds: the runs need about %s of CPU time in total. Use fewer seeds, a shorter "+
-				"duration, or --max-time", cpu.Round(time.Minute)))
-	}
-	return append(texts, s.unusedSettingNotes()...)
+	return texts
 }
 
 // firstNames lists a few names, and counts the rest.
@@ -66,7 +77,7 @@ func (s *Settings) notes() (notes []string) {
 	}
 	notes = append(notes, s.applicationNotes()...)
 	notes = append(notes, s.queueNotes()...)
-	notes = append(notes, s.libraryNotes()...)
+	notes = append(notes, s.modelNotes()...)
 	notes = append(notes, s.clusterNotes()...)
 	notes = append(notes, s.coldStartNotes()...)
 	noteCacheTTL := func(table string, c *cache.Config) {
@@ -93,6 +104,23 @@ func (s *Settings) notes() (notes []string) {
 			if e := &s.Events[i]; outlastsTimeout(e, timeout) && time.Duration(e.When.At)+timeout >= run {
 				note("event."+e.Name, "with %s = %v, the run ends before the failure is detected", path, timeout)
 			}
+		}
+	}
+	return notes
+}
+
+// modelNotes returns the notes of [Scenario.ModelNotes] for one strategy.
+func (s *Settings) modelNotes() []string {
+	notes, run := s.libraryNotes(), s.Warmup+s.Duration
+	for _, w := range s.Workloads {
+		w.Loop = false // Only its first pass matters.
+		if length := w.ReplayEnd(); length > run+run/100 {
+			notes = append(notes, fmt.Sprintf("workload.%s: the recording takes %v, and a run of %v does not judge "+
+				"the rest of it. Raise the duration", w.Name, length.Round(time.Millisecond), run))
+		}
+		if n := &s.Node; w.Recording != nil && n.Forks() && (n.Hardware != nil || n.MemoryLimit > 0) {
+			notes = append(notes, fmt.Sprintf("workload.%s: the copy-on-write memory of a snapshot is not projected "+
+				"for a recording. It counts in full only if a snapshot finishes during the run", w.Name))
 		}
 	}
 	return notes
