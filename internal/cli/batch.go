@@ -118,9 +118,7 @@ func (b *batch) jobs(i int) (int, exitStatus) {
 // simulate runs the i-th scenario and reports any error. The result may be nil.
 func (b *batch) simulate(ctx context.Context, i int) (*result.Result, exitStatus) {
 	s, file := b.scenarios[i], b.files[i]
-	for _, note := range s.Notes() {
-		fmt.Fprintf(b.notes(), "%s: note: %s\n", file, text.Key(note))
-	}
+	b.printNotes(file, b.flags.quiet, s.Notes())
 	req := &runner.Request{File: file, Options: b.flags.Options, Record: b.writesHTML()}
 	jobs, status := b.jobs(i)
 	if status != exitPassed {

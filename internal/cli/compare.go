@@ -185,6 +185,9 @@ func (m *Main) compare(ctx context.Context, files []string, f *compareFlags) err
 			return err
 		}
 	}
+	if after := sides[1]; after.scenario != nil {
+		m.printNotes(after.name, f.quiet, after.scenario.ModelNotes())
+	}
 	c, err := m.compareSides(m.interruptible(ctx), sides, f, experiment.Options{Jobs: f.jobs, Cache: cache})
 	if err != nil {
 		return m.fail(err)

@@ -80,6 +80,16 @@ type eventUse bool
 
 const withEvents, withoutEvents eventUse = true, false
 
+// printNotes prints notes on the scenario in file, unless quiet is set.
+func (m *Main) printNotes(file string, quiet bool, notes []string) {
+	if quiet {
+		return
+	}
+	for _, note := range notes {
+		fmt.Fprintf(m.Stderr, "%s: note: %s\n", file, text.Key(note))
+	}
+}
+
 // loadForSearch is like load for the one scenario of a search, but also applies [Main.declineInvented] and
 // [Main.declineLackingKeys]. It has printed any error that it returns.
 func (m *Main) loadForSearch(ctx context.Context, file string, opts scenario.Options, events eventUse) (
