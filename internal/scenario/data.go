@@ -229,7 +229,9 @@ func (s *Settings) KeySet(group []*Workload) cluster.KeySet {
 		})
 	}
 	var hasPrefill, hasSize, hasUnknownWrites bool
+	set.IsChannels = true
 	for _, w := range group {
+		set.IsChannels = set.IsChannels && !w.maySend(func(c wire.Command) bool { return !c.Publishes() })
 		writes := slices.ContainsFunc(w.Executed(), wire.Command.Writes)
 		isJob := !w.Every.IsZero()
 		if w.Prefill != nil && (!hasPrefill || *w.Prefill > set.Stated) {

@@ -22,6 +22,7 @@ type KeySet struct {
 	Settles    bool
 	Expires    bool    // a workload or the origin gives the keys a TTL
 	MustBeKept bool    // their purpose does not allow eviction
+	IsChannels bool    // they are names to which workloads only publish
 	MaxBytes   float64 // mean size at which its collections stop growing, or 0
 	// AddedBytes is the mean growth from a command that adds elements. It is 0 unless the rate of those commands is
 	// known and none removes elements.

@@ -1,6 +1,7 @@
 package keyspace
 
 import (
+	"hotslot/sim"
 	"hotslot/sim/slots"
 	"hotslot/sim/wire"
 )
@@ -110,13 +111,13 @@ func (db *DB) HandOver(slot slots.Slot) {
 }
 
 // Adopt records that the node is assigned slot without a migration. If it has none of the slot's keys, those that
-// should exist are abandoned. Otherwise it already served the slot, or a repair is about to gather the keys on it.
-func (db *DB) Adopt(slot slots.Slot) {
+// should exist are abandoned. If it has some, a repair may yet bring it the others.
+func (db *DB) Adopt(at sim.Time, slot slots.Slot) {
 	if db.Index == nil || db.HasKeysIn(slot) {
 		return
 	}
 	for _, key := range db.Index.KeysIn(slot) {
-		if !db.Index.Gone(key) {
+		if !db.Index.Gone(key) && !db.KeyIsExpired(at, key) {
 			db.Index.abandoned.Put(key, true)
 		}
 	}

@@ -113,9 +113,11 @@ func (r *Run) MissingKeys() int { return r.keys.locations().Missing }
 
 // AbandonedKeys returns the number of keys, of any purpose, whose slots were assigned to a node without them.
 func (r *Run) AbandonedKeys() (keys float64) {
-	for key := range wire.Key(len(r.cl.Keys.Slots)) {
-		if r.cl.Index.WasAbandoned(key) {
-			keys += r.cl.Keys.WeightOf(key)
+	for _, set := range r.cl.Config.KeySets {
+		for key := set.First; !set.IsChannels && key < set.End; key++ {
+			if r.cl.Index.WasAbandoned(key) {
+				keys += r.cl.Keys.WeightOf(key)
+			}
 		}
 	}
 	return keys

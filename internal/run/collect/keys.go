@@ -183,7 +183,8 @@ func (ks *keyStats) isWiped(key wire.Key) bool {
 		return true
 	}
 	servesKey := func(n *node.Node) bool { return n.Serving() && n.DB().Has(slot, key) } // as a migration's target
-	return !ks.exists(key) && !ks.cl.Index.WasEverGone(key) && ks.cl.Index.Loss(key) > keyspace.Migrated &&
+	mayBeLost := ks.cl.Index.Loss(key) > keyspace.Migrated || ks.cl.Index.Moved(slot)
+	return mayBeLost && !ks.exists(key) && !ks.cl.Index.WasEverGone(key) &&
 		!slices.ContainsFunc(ks.cl.Nodes, servesKey)
 }
 
