@@ -104,3 +104,12 @@ func (s *Settings) MayOverloadOrigin(w *Workload) bool {
 	}
 	return rate*s.Origin.QueryTime.Mean().Seconds() > float64(s.Origin.Concurrency)
 }
+
+// CoversReplicaReads reports whether q covers a workload that reads from replicas.
+func (s *Settings) CoversReplicaReads(q result.Quantity) bool {
+	return slices.ContainsFunc(s.Workloads, func(w Workload) bool {
+		isCovered := slices.Contains([]string{"", w.Name, w.PartOf}, q.Selector["workload"])
+		reads := w.maySend(func(c wire.Command) bool { return !c.Writes() })
+		return isCovered && reads && s.ReadFromOf(&w).UsesReplicas()
+	})
+}

@@ -71,8 +71,8 @@ func (r *Run) FloodedPrimaries(c result.Condition) (names []string) {
 }
 
 // AgingReplicas returns the replicas that serve reads although they have applied no writes for a second or more when
-// the run ends. If a workload is named, it must have had a stale read.
-func (r *Run) AgingReplicas(workload string) (names []string) {
+// the run ends.
+func (r *Run) AgingReplicas() (names []string) {
 	for i, samples := range r.cl.OffsetSamples {
 		n := r.cl.Nodes[i]
 		primary := r.cl.RunningPrimaryOf(n)
@@ -80,8 +80,8 @@ func (r *Run) AgingReplicas(workload string) (names []string) {
 			continue
 		}
 		stalled := seconds(r.cl.Span.To) * float64(stalledSamples(samples)) / float64(len(samples))
-		mayBeStale := r.clients.stalestRead(workload) > 0 || workload == "" && n.Offset() < primary.Offset()
-		if stalled >= 1 && mayBeStale {
+		hasWrites := r.nodes.keyedCommands(int(primary.ID()), true) > 0
+		if stalled >= 1 && (hasWrites || r.clients.stalestRead("") > 0) {
 			names = append(names, r.cl.NodeName(i))
 		}
 	}

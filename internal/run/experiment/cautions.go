@@ -28,8 +28,8 @@ func (p *runSpec) cautions(m *collect.Run, out *result.Strategy, objectives []re
 		if needsToKeepUp(c) {
 			add(result.SyncRef, m.EndangeredSyncs()...)
 		}
-		if q.Topic == metric.AboutStaleness {
-			add(result.StaleRef, m.AgingReplicas(q.Selector["workload"])...)
+		if q.Topic == metric.AboutStaleness && s.CoversReplicaReads(q) {
+			add(result.StaleRef, m.AgingReplicas()...)
 		}
 		if q.IsLatency() {
 			add(result.LinkRef, m.FloodedPrimaries(c)...)
@@ -39,7 +39,7 @@ func (p *runSpec) cautions(m *collect.Run, out *result.Strategy, objectives []re
 				add(result.FullRef, n.ID)
 			}
 		}
-		if c.Caps(metric.LostWrites, metric.KeysWiped) {
+		if c.Caps(metric.LostWrites, metric.KeysWiped) && !slices.ContainsFunc(objectives, countsMisses) {
 			add(result.FlushRef, flushes(out)...)
 		}
 		for i := range s.Workloads {
