@@ -35,6 +35,7 @@ var cautionFormats = map[result.RefKind]string{
 		"To judge it, limit errors.rate{workload: NAME}",
 	result.FlushRef: "the keys that FLUSHALL deletes in event %s are gone, but do not count as lost writes or " +
 		"wiped keys. To judge their loss, limit hit_rate",
+	result.ReplayRef: "the run ends before the recording of %s does. Try a longer duration",
 }
 
 // cautionLines warns of the strategies that may meet the SLO only because of what their runs leave out.

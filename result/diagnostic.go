@@ -171,6 +171,7 @@ const (
 	FullRef   RefKind = "full"   // the evictions once the named node is full
 	ErrorsRef RefKind = "errors" // the error rate of the named workload, which the others dilute
 	FlushRef  RefKind = "flush"  // the keys that the named event deletes
+	ReplayRef RefKind = "replay" // the rest of the named workload's recording
 )
 
 // Refs returns the subjects of the given kind, most important first. It accepts a nil receiver.

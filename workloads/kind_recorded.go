@@ -178,17 +178,25 @@ func (s Spec) ReplayedCommands(length time.Duration) float64 {
 // ReplayEnd estimates the time of the last replayed command. It returns 0 if the workload is not
 // a recording or if it loops.
 func (s Spec) ReplayEnd() time.Duration {
-	r := s.Recording
-	switch {
-	case r == nil || s.Loop:
+	if s.Loop {
 		return 0
-	case s.Rate > 0:
-		// Use the total, since the number of commands in a time range is unknown.
-		return time.Duration(float64(r.Commands) / s.Rate * float64(time.Second))
+	}
+	return s.ReplayLength()
+}
+
+// ReplayLength estimates the time that one pass through the recording takes. It returns 0 if there is none.
+func (s Spec) ReplayLength() time.Duration {
+	r := s.Recording
+	if r == nil {
+		return 0
 	}
 	length := r.Length - s.fromOr(0)
 	if s.For > 0 {
 		length = min(length, s.For)
+	}
+	if s.Rate > 0 { // The number of commands in a time range is unknown, so take them to be evenly spaced.
+		share := float64(max(1, length)) / float64(max(1, r.Length))
+		return time.Duration(share * float64(r.Commands) / s.Rate * float64(time.Second))
 	}
 	return time.Duration(float64(length) / s.speed())
 }

@@ -111,13 +111,8 @@ func (s *Settings) notes() (notes []string) {
 
 // modelNotes returns the notes of [Scenario.ModelNotes] for one strategy.
 func (s *Settings) modelNotes() []string {
-	notes, run := s.libraryNotes(), s.Warmup+s.Duration
+	notes := s.libraryNotes()
 	for _, w := range s.Workloads {
-		w.Loop = false // Only its first pass matters.
-		if length := w.ReplayEnd(); length > run+run/100 {
-			notes = append(notes, fmt.Sprintf("workload.%s: the recording takes %v, and a run of %v does not judge "+
-				"the rest of it. Raise the duration", w.Name, length.Round(time.Millisecond), run))
-		}
 		if n := &s.Node; w.Recording != nil && n.Forks() && (n.Hardware != nil || n.MemoryLimit > 0) {
 			notes = append(notes, fmt.Sprintf("workload.%s: the copy-on-write memory of a snapshot is not projected "+
 				"for a recording. It counts in full only if a snapshot finishes during the run", w.Name))

@@ -37,8 +37,6 @@ func TestNotes(t *testing.T) {
 		keys + queued + "mix = { set = 1 }\ncopies = 2\n": {unbuffered},
 
 		played: {over},
-		played + "loop = true\nspeed = 0.2\n": {"workload.rec: the recording takes 20s, and a run of 10s does not " +
-			"judge the rest of it. Raise the duration"},
 		played + "loop = true\n[node]\nsave = \"1 1\"\nmemory_limit = \"1GB\"\n": {"workload.rec: the copy-on-write " +
 			"memory of a snapshot is not projected for a recording. It counts in full only if a snapshot finishes " +
 			"during the run"},

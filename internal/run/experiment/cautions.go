@@ -82,6 +82,9 @@ func (p *runSpec) workloadCautions(m *collect.Run, i int, c result.Condition) (k
 	if isShared && c.IsExceededBy(m.Value(errors)) && !c.IsExceededBy(m.Value(c.Quantity)) {
 		kinds = append(kinds, result.ErrorsRef)
 	}
+	if run := s.Warmup + s.Duration; w.ReplayLength() > run+run/100 {
+		kinds = append(kinds, result.ReplayRef)
+	}
 	return kinds
 }
 
