@@ -175,6 +175,14 @@ func (b *binder) checkCounts(t *value, w *Workload) {
 	b.failIf(w.MaxLength > 0 && !capped, t.at("max_length"), "only XADD takes it. %s", hint)
 }
 
+// IsAtomic reports whether an operation of w uses several keys and would mean something
+// else if it were split into several commands.
+func (w *Workload) IsAtomic() bool {
+	sends := func(f func(wire.Command) bool) bool { return slices.ContainsFunc(w.Sent(), f) }
+	return w.BatchSize() > 1 && (sends(wire.Command.IsMultiKey) || sends(isScripted)) &&
+		!sends(wire.Command.IsSplittable)
+}
+
 // checkScript checks the description of a workload's scripts or transactions.
 func (b *binder) checkScript(t *value, w *Workload) {
 	sent := w.Sent()

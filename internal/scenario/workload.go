@@ -381,6 +381,9 @@ func (b *binder) checkWrites(t *value, w *Workload, s *Settings) {
 	b.checkZone(t.at("zone"), w, s)
 	b.failIf(c.Kind == KindClientSharded && w.Split == client.SplitNone, t.at("split"),
 		"with client-side sharding, a command cannot span servers. Use %q", client.SplitSlot)
+	if c.HasSlots() && w.IsAtomic() { // Libraries split only commands such as MGET, so client.split does not apply.
+		w.Split = cmp.Or(w.Split, client.SplitNone)
+	}
 }
 
 // sameKeys reports whether two workloads have the same keys.

@@ -274,13 +274,6 @@ func named(names string) func(wire.Command) bool {
 
 func isScript(c wire.Command) bool { return c.Complexity() == wire.Scripted }
 
-// isAtomic reports whether an operation of w uses several keys and would mean something
-// else if it were split into several commands.
-func isAtomic(w *scenario.Workload) bool {
-	return w.BatchSize() > 1 && (sends(w, wire.Command.IsMultiKey) || sends(w, isScript)) &&
-		!sends(w, wire.Command.IsSplittable)
-}
-
 // replaceCommands returns the settings that make w send other commands. The keys of
 // replacements are lowercase command names.
 func replaceCommands(w *scenario.Workload, replacements map[string]string) edit {

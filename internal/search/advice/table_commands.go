@@ -227,7 +227,7 @@ var commandMitigations = []mitigation{{
 			return set("chunk_size", 50).and("split", "per-slot-sequential").
 				also("send at most 50 keys per command, one command after another").
 				onlyIf(w.Kind.Info().Batched && sends(w, wire.Command.IsMultiKey) &&
-					!isAtomic(w) && cmp.Or(chunk, w.Size) > 100).
+					!w.IsAtomic() && cmp.Or(chunk, w.Size) > 100).
 				plus(p.shorterPipeline(w)).plus(p.fewerKeysPerCommand(w))
 		}).describe("use smaller batches")
 	},
@@ -299,7 +299,7 @@ var commandMitigations = []mitigation{{
 			split := cmp.Or(w.Split, p.Client.Split)
 			chunksFirst := *cmp.Or(w.ChunkFirst, &p.Client.ChunkFirst)
 			return set("split", "per-node").alsoIf(chunksFirst, "chunk_size", 0, "stop cutting it into chunks").
-				onlyIf(w.BatchSize() > 1 && !isAtomic(w) && w.ConsumerProtocol() == nil &&
+				onlyIf(w.BatchSize() > 1 && !w.IsAtomic() && w.ConsumerProtocol() == nil &&
 					(split != client.SplitNode || chunksFirst) &&
 					split != client.SplitNone && p.outcome.Cost.CommandsPerOp != 1)
 		})
@@ -336,7 +336,7 @@ var commandMitigations = []mitigation{{
 	apply: eachCulprit(func(p *problem) edit {
 		return p.onCulprit(set("split", "per-slot")).
 			providedIf(p.culprit.Purpose != workloads.PurposeCache, "the operation does not have to be atomic").
-			onlyIf(p.neverSplits(p.culprit) && !isAtomic(p.culprit))
+			onlyIf(p.neverSplits(p.culprit) && !p.culprit.IsAtomic())
 	}),
 }, {
 	name:     "common-hash-tag",
@@ -581,7 +581,7 @@ func (p *problem) scaleWorkers(factor float64) edit {
 func (p *problem) fewerKeysPerCommand(w *scenario.Workload) edit {
 	n := max(2, int(p.scaled(float64(min(100, w.KeysPerCommand/10)), 0.25)))
 	return set("keys_per_command", n).also(fmt.Sprintf("send %d keys per command", n)).
-		onlyIf(w.KeysPerCommand > 2*n && !isAtomic(w))
+		onlyIf(w.KeysPerCommand > 2*n && !w.IsAtomic())
 }
 
 // smallerCollections splits the biggest collections into parts that are no longer big keys.

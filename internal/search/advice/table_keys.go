@@ -212,7 +212,7 @@ var keyMitigations = []mitigation{{
 		w := p.culprit
 		copies, all := int(p.scaled(8, 3))*max(1, w.Copies), w.Count <= hottestKeys
 		fixed := p.anyOnCulpritKeys(func(w *scenario.Workload) bool {
-			return !w.Kind.Accepts("copies") || isAtomic(w) || w.Shards > 1 ||
+			return !w.Kind.Accepts("copies") || w.IsAtomic() || w.Shards > 1 ||
 				w.ConsumerProtocol() != nil || w.Size*copies > maxShards ||
 				w.StoredBytes() > maxCopiedBytes ||
 				slices.ContainsFunc(w.Executed(), updatesInPlace)
@@ -447,7 +447,7 @@ func mixesEntities(w *scenario.Workload) bool { return !groupsByNumber(w) }
 // needsTag reports whether w relies on some of its keys being in the same slot. A script
 // with one key usually works on related keys as well.
 func needsTag(w *scenario.Workload) bool {
-	return isAtomic(w) || sends(w, isScript) || w.BatchSize() > 1 && groupsByNumber(w) ||
+	return w.IsAtomic() || sends(w, isScript) || w.BatchSize() > 1 && groupsByNumber(w) ||
 		w.Kind.Accepts("protocol") && w.Protocol != "list"
 }
 

@@ -496,7 +496,7 @@ var capacityMitigations = []mitigation{{
 		return set("cluster.kind", "cluster").and("cluster.primaries", n).
 			andIf(!p.Cluster.Gossip && p.anySends("publish spublish"), "cluster.gossip", true).
 			onlyIf(!mayEscape && !keepsOutage).
-			onlyIf(!p.isCluster() && p.Cluster.Primaries == 1 && !p.anyWorkload(isAtomic) &&
+			onlyIf(!p.isCluster() && p.Cluster.Primaries == 1 && !p.anyWorkload((*scenario.Workload).IsAtomic) &&
 				!p.targets(fault.AtSentinel) && !p.targets(fault.AtSentinels)).
 			tradeOffIf(p.anySends("publish"), "PUBLISH is copied to every node, unless it is replaced with SPUBLISH").
 			tradeOffIf(p.anySends("mget mset"), "MGET and MSET are split by slot, and are no longer atomic").
