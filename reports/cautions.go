@@ -36,6 +36,8 @@ var cautionFormats = map[result.RefKind]string{
 	result.FlushRef: "the keys that FLUSHALL deletes in event %s are gone, but do not count as lost writes or " +
 		"wiped keys. To judge their loss, limit hit_rate",
 	result.ReplayRef: "the run ends before the recording of %s does. Try a longer duration",
+	result.QueueRef: "the keys of %s have no hash tag, so a real cluster rejects the scripts of each queue with " +
+		"CROSSSLOT. Give each queue its own tag",
 }
 
 // cautionLines warns of the strategies that may meet the SLO only because of what their runs leave out.

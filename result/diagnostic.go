@@ -172,6 +172,7 @@ const (
 	ErrorsRef RefKind = "errors" // the error rate of the named workload, which the others dilute
 	FlushRef  RefKind = "flush"  // the keys that the named event deletes
 	ReplayRef RefKind = "replay" // the rest of the named workload's recording
+	QueueRef  RefKind = "queue"  // the other keys of the named workload's queues, which have no hash tag
 )
 
 // Refs returns the subjects of the given kind, most important first. It accepts a nil receiver.

@@ -122,3 +122,10 @@ func (s *Settings) queueNotes() (notes []string) {
 	}
 	return notes
 }
+
+// LacksQueueTag reports whether w is a queue whose scripts would use keys in different slots. A run does not
+// show that, because one key stands for all keys of a queue.
+func (s *Settings) LacksQueueTag(w *Workload) bool {
+	p := w.ConsumerProtocol()
+	return p != nil && p.UsesMarker() && s.Cluster.HasSlots() && !w.HasTag()
+}

@@ -85,6 +85,9 @@ func (p *runSpec) workloadCautions(m *collect.Run, i int, c result.Condition) (k
 	if run := s.Warmup + s.Duration; w.ReplayLength() > run+run/100 {
 		kinds = append(kinds, result.ReplayRef)
 	}
+	if s.LacksQueueTag(w) {
+		kinds = append(kinds, result.QueueRef)
+	}
 	return kinds
 }
 

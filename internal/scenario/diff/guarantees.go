@@ -79,7 +79,7 @@ func (v sides) caveats(chosen patch.Patch) (all result.Caveats) {
 		all, everywhere = all.With(price.Caveat), append(everywhere, price.GivesUp)
 	}
 	all = all.With(v.lessForApplication(chosen)...).With(v.lostFailover(), v.olderValues(), v.shortTimeout())
-	all = all.With(v.fewerAcks(chosen)...)
+	all = all.With(v.fewerAcks(chosen)...).With(v.brokenQueues()...)
 	for _, without := range withoutGuarantee {
 		g := without.Guarantee
 		var unknown []string
@@ -123,6 +123,16 @@ func (v sides) olderValues() result.Caveat {
 		return caveat(subject + "be " + text.Seconds(is) + " old").Caveat
 	}
 	return result.Caveat{}
+}
+
+// brokenQueues returns a caveat for each queue that now lacks the hash tag that it needs.
+func (v sides) brokenQueues() (all []result.Caveat) {
+	for _, w := range v.after.Workloads {
+		if was := v.before.Workload(w.Name); v.after.LacksQueueTag(&w) && (was == nil || !v.before.LacksQueueTag(was)) {
+			all = append(all, priced(result.BreaksPurpose, w.Name+" needs a hash tag on a cluster").Caveat)
+		}
+	}
+	return all
 }
 
 // lostFailover returns the caveat of a change that leaves a primary without a replica that could outlive it, or the
