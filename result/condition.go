@@ -184,6 +184,9 @@ func (q Quantity) Equal(other Quantity) bool {
 		q.OutsideOutages == other.OutsideOutages && q.WorstCase == other.WorstCase && q.Settled == other.Settled
 }
 
+// CountsMisses reports whether q measures the reads that find no key.
+func (q Quantity) CountsMisses() bool { return q.Metric == metric.HitRate || q.Metric == metric.Misses }
+
 // CountsStaleReadsOf reports whether q measures stale reads, including those of the named workload.
 func (q Quantity) CountsStaleReadsOf(workload string) bool {
 	selected, isSelective := q.Selector["workload"]

@@ -51,10 +51,18 @@ func (s *Settings) movesExtraData(e *fault.Event) bool {
 
 // unseenWrites returns the writes that could make q worse but are invisible to readers in the simulation.
 // It returns the zero value if there are none. Such writes cause stale reads. If they invalidate cached values, they
-// also add to the load, and so to the latency of every workload.
+// also add to the load, and so to the latency of every workload. So do deletes if the misses go to an origin.
 func (s *Settings) unseenWrites(q result.Quantity) result.Omission {
 	for i := range s.Workloads {
 		w := &s.Workloads[i]
+		purges := func(other Workload) bool {
+			return slices.ContainsFunc(other.Sent(), wire.Command.Deletes) && w.isKeptApartFrom(&other)
+		}
+		if w.ReadShare() > 0 && (q.CountsMisses() || q.IsLatency() && s.Origin.Enabled()) {
+			if j := slices.IndexFunc(s.Workloads, purges); j >= 0 {
+				return result.Omission{Kind: result.WritesToOtherKeys, Subject: s.Workloads[j].Name}
+			}
+		}
 		countsStale := q.CountsStaleReadsOf(w.Name)
 		isInvalidated := s.CacheOf(w).Tracks() || s.Proxy.Cache.Tracks()
 		if !countsStale && (!isInvalidated || !q.IsLatency()) {

@@ -102,9 +102,7 @@ func flushes(s *result.Strategy) (names []string) {
 }
 
 // countsMisses reports whether c limits the reads that find no key.
-func countsMisses(c result.Condition) bool {
-	return c.Quantity.Metric == metric.HitRate || c.Quantity.Metric == metric.Misses
-}
+func countsMisses(c result.Condition) bool { return c.Quantity.CountsMisses() }
 
 // needsToKeepUp reports whether c rules out an overload.
 func needsToKeepUp(c result.Condition) bool { return c.Caps(metric.Overloaded) && c.IsExceededBy(1) }
