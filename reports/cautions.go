@@ -38,6 +38,8 @@ var cautionFormats = map[result.RefKind]string{
 	result.ReplayRef: "the run ends before the recording of %s does. Try a longer duration",
 	result.QueueRef: "the keys of %s have no hash tag, so a real cluster rejects the scripts of each queue with " +
 		"CROSSSLOT. Give each queue its own tag",
+	result.LoadingRef: "the run ends before the resync of %s does. A replica rejects reads while it loads a " +
+		"snapshot, and may lack keys until then. Try a longer duration",
 }
 
 // cautionLines warns of the strategies that may meet the SLO only because of what their runs leave out.

@@ -14,6 +14,16 @@ import (
 
 // This file estimates what a run has not measured. See [result.Caution].
 
+// UnsyncedReplicas returns the running replicas that are still resynchronizing when the run ends.
+func (r *Run) UnsyncedReplicas() (names []string) {
+	for i, n := range r.cl.Nodes {
+		if primary := r.cl.RunningPrimaryOf(n); primary != nil && n.Up() && n.AwaitsResync(primary) {
+			names = append(names, r.cl.NodeName(i))
+		}
+	}
+	return names
+}
+
 // EndangeredSyncs returns the replicas that are still resynchronizing when the run ends, and whose output buffer may
 // not hold the writes of a full sync. It leaves out those that [Run.IsDropped] would always excuse.
 func (r *Run) EndangeredSyncs() (names []string) {

@@ -31,6 +31,9 @@ func (p *runSpec) cautions(m *collect.Run, out *result.Strategy, objectives []re
 		if q.Topic == metric.AboutStaleness && s.CoversReplicaReads(q) {
 			add(result.StaleRef, m.AgingReplicas()...)
 		}
+		if c.Caps(metric.RecoveryTime, metric.ErrorsRate) && s.CoversReplicaReads(q) {
+			add(result.LoadingRef, m.UnsyncedReplicas()...)
+		}
 		if q.IsLatency() {
 			add(result.LinkRef, m.FloodedPrimaries(c)...)
 		}
