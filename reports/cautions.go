@@ -40,6 +40,8 @@ var cautionFormats = map[result.RefKind]string{
 		"CROSSSLOT. Give each queue its own tag",
 	result.LoadingRef: "the run ends before the resync of %s does. A replica rejects reads while it loads a " +
 		"snapshot, and may lack keys until then. Try a longer duration",
+	result.HandshakeRef: "connections open at no cost, but in a failover, the TLS handshakes of %s client processes " +
+		"may exceed a limit on latency. To judge that, use a pool with client.pool.connect_timeout",
 }
 
 // cautionLines warns of the strategies that may meet the SLO only because of what their runs leave out.

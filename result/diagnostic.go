@@ -157,23 +157,24 @@ const (
 	LoadRef     RefKind = "load" // 90% of every workload's operations; only in a [Suspect]
 
 	// These are only in an [Unfinished] or a [Caution].
-	RoundRef   RefKind = "round"   // a round of the named job after the last rise of the load
-	ExpiryRef  RefKind = "expiry"  // the first expiry of the keys that the named setting or job fills at once
-	CreditRef  RefKind = "credit"  // the burst credit that some node is using up when the run ends; it has no name
-	WritesRef  RefKind = "writes"  // enough writes to the cached keys of the named workload to show their stale reads
-	SyncRef    RefKind = "sync"    // the rest of the named replica's full sync
-	StaleRef   RefKind = "stale"   // later reads from the named replica, which is cut off
-	ValuesRef  RefKind = "values"  // the largest values of the named workload
-	RampRef    RefKind = "ramp"    // the effect of the named workload's ramp on the origin
-	ForkRef    RefKind = "fork"    // the memory for a snapshot on the named node type
-	RoutesRef  RefKind = "routes"  // the operations of the named workload that would still go to a stopped node
-	LinkRef    RefKind = "link"    // the rest of the full syncs that can fill the link of the named primary
-	FullRef    RefKind = "full"    // the evictions once the named node is full
-	ErrorsRef  RefKind = "errors"  // the error rate of the named workload, which the others dilute
-	FlushRef   RefKind = "flush"   // the keys that the named event deletes
-	ReplayRef  RefKind = "replay"  // the rest of the named workload's recording
-	QueueRef   RefKind = "queue"   // the other keys of the named workload's queues, which have no hash tag
-	LoadingRef RefKind = "loading" // the reads from the named replica until it has synced
+	RoundRef     RefKind = "round"     // a round of the named job after the last rise of the load
+	ExpiryRef    RefKind = "expiry"    // the first expiry of the keys that the named setting or job fills at once
+	CreditRef    RefKind = "credit"    // the burst credit that some node is using up when the run ends; it has no name
+	WritesRef    RefKind = "writes"    // enough writes to the cached keys of the named workload to show their stale reads
+	SyncRef      RefKind = "sync"      // the rest of the named replica's full sync
+	StaleRef     RefKind = "stale"     // later reads from the named replica, which is cut off
+	ValuesRef    RefKind = "values"    // the largest values of the named workload
+	RampRef      RefKind = "ramp"      // the effect of the named workload's ramp on the origin
+	ForkRef      RefKind = "fork"      // the memory for a snapshot on the named node type
+	RoutesRef    RefKind = "routes"    // the operations of the named workload that would still go to a stopped node
+	LinkRef      RefKind = "link"      // the rest of the full syncs that can fill the link of the named primary
+	FullRef      RefKind = "full"      // the evictions once the named node is full
+	ErrorsRef    RefKind = "errors"    // the error rate of the named workload, which the others dilute
+	FlushRef     RefKind = "flush"     // the keys that the named event deletes
+	ReplayRef    RefKind = "replay"    // the rest of the named workload's recording
+	QueueRef     RefKind = "queue"     // the other keys of the named workload's queues, which have no hash tag
+	LoadingRef   RefKind = "loading"   // the reads from the named replica until it has synced
+	HandshakeRef RefKind = "handshake" // the TLS handshakes in a failover; its name is the number of processes
 )
 
 // Refs returns the subjects of the given kind, most important first. It accepts a nil receiver.

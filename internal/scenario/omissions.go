@@ -121,3 +121,18 @@ func (s *Settings) CoversReplicaReads(q result.Quantity) bool {
 		return isCovered && reads && s.ReadFromOf(&w).UsesReplicas()
 	})
 }
+
+// UnpaidHandshakes returns the CPU time of one TLS handshake for each client process, if an event can make them connect
+// to another node but their connections open at no cost. Otherwise it returns 0.
+func (s *Settings) UnpaidHandshakes() time.Duration {
+	c := &s.Client
+	isFree := c.Pipelined || c.Connections == 0 || c.Pool.ConnectTimeout == 0
+	reconnects := slices.ContainsFunc(s.Events, func(e fault.Event) bool {
+		return e.Do.Has(fault.Promotes|fault.CausesOutage) && !e.When.Never()
+	})
+	if !s.Node.TLS || s.Proxy.Pods > 0 || !isFree || !reconnects {
+		return 0
+	}
+	costs, _ := s.Node.CostModel() // checked when the scenario was loaded
+	return time.Duration(s.AllProcesses()) * costs.Handshake
+}

@@ -3,6 +3,8 @@ package experiment
 import (
 	"cmp"
 	"slices"
+	"strconv"
+	"time"
 
 	"hotslot/internal/metric"
 	"hotslot/internal/run/collect"
@@ -36,6 +38,9 @@ func (p *runSpec) cautions(m *collect.Run, out *result.Strategy, objectives []re
 		}
 		if q.IsLatency() {
 			add(result.LinkRef, m.FloodedPrimaries(c)...)
+		}
+		if exceeds(s.UnpaidHandshakes(), c) {
+			add(result.HandshakeRef, strconv.Itoa(s.AllProcesses()))
 		}
 		if countsMisses(c) && s.CanEvict() && out.Cost.Evicted == 0 {
 			if n := out.FirstToFill(); n != nil && n.MemoryFullS < metric.Horizon.Seconds() {
@@ -109,3 +114,8 @@ func countsMisses(c result.Condition) bool { return c.Quantity.CountsMisses() }
 
 // needsToKeepUp reports whether c rules out an overload.
 func needsToKeepUp(c result.Condition) bool { return c.Caps(metric.Overloaded) && c.IsExceededBy(1) }
+
+// exceeds reports whether c is a limit on latency that is shorter than the given stall.
+func exceeds(stall time.Duration, c result.Condition) bool {
+	return c.Quantity.IsLatency() && c.IsExceededBy(float64(stall.Microseconds()))
+}
