@@ -42,6 +42,8 @@ var cautionFormats = map[result.RefKind]string{
 		"snapshot, and may lack keys until then. Try a longer duration",
 	result.HandshakeRef: "connections open at no cost, but in a failover, the TLS handshakes of %s client processes " +
 		"may exceed a limit on latency. To judge that, use a pool with client.pool.connect_timeout",
+	result.RestoreRef: "a key of %s is over 512 MiB. Unless it compresses to less, a real MIGRATE fails until you " +
+		"raise proto-max-bulk-len and client-query-buffer-limit on the target",
 }
 
 // cautionLines warns of the strategies that may meet the SLO only because of what their runs leave out.

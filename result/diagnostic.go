@@ -175,6 +175,7 @@ const (
 	QueueRef     RefKind = "queue"     // the other keys of the named workload's queues, which have no hash tag
 	LoadingRef   RefKind = "loading"   // the reads from the named replica until it has synced
 	HandshakeRef RefKind = "handshake" // the TLS handshakes in a failover; its name is the number of processes
+	RestoreRef   RefKind = "restore"   // the limit on the size of the named workload's migrated keys
 )
 
 // Refs returns the subjects of the given kind, most important first. It accepts a nil receiver.

@@ -2,12 +2,15 @@ package collect
 
 import (
 	"cmp"
+	"slices"
 	"time"
 
 	"hotslot/result"
 	"hotslot/sim"
 	"hotslot/sim/cluster"
+	"hotslot/sim/keyspace"
 	"hotslot/sim/node"
+	"hotslot/sim/operator"
 	"hotslot/sim/wire"
 	"hotslot/workloads"
 )
@@ -185,6 +188,23 @@ func (r *Run) HasStaleRoutes(i int, processes wire.ProcessRange) bool {
 			if owner < len(r.cl.Nodes) && !r.cl.Nodes[owner].Awake() {
 				return true
 			}
+		}
+	}
+	return false
+}
+
+// MigratesHugeKey reports whether MIGRATE has moved a key of workload i that a real target would reject unless it
+// compresses well. On Redis 7.0.15, a hash of 600 MB failed with IOERR, and one of 300 MB was moved.
+func (r *Run) MigratesHugeKey(i int) bool {
+	const protoMaxBulkLen = 512 << 20
+	mayHaveOne := func(m *operator.Migration) bool { return m.Bytes > protoMaxBulkLen && m.Commands[wire.RESTORE] > 0 }
+	if !slices.ContainsFunc(r.cl.Operator.Migrations(), mayHaveOne) {
+		return false
+	}
+	w := r.clients.workloads[i]
+	for key := w.First; key < w.First+wire.Key(w.Keys().Len()); key++ {
+		if r.cl.Index.ValueSize(key) > protoMaxBulkLen && r.cl.Index.Loss(key) == keyspace.Migrated {
+			return true
 		}
 	}
 	return false

@@ -96,6 +96,9 @@ func (p *runSpec) workloadCautions(m *collect.Run, i int, c result.Condition) (k
 	if s.LacksQueueTag(w) {
 		kinds = append(kinds, result.QueueRef)
 	}
+	if c.Caps(metric.MigrationFailed) && m.MigratesHugeKey(i) {
+		kinds = append(kinds, result.RestoreRef)
+	}
 	return kinds
 }
 
