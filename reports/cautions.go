@@ -44,6 +44,10 @@ var cautionFormats = map[result.RefKind]string{
 		"may exceed a limit on latency. To judge that, use a pool with client.pool.connect_timeout",
 	result.RestoreRef: "a key of %s is over 512 MiB. Unless it compresses to less, a real MIGRATE fails until you " +
 		"raise proto-max-bulk-len and client-query-buffer-limit on the target",
+	result.AppendRef: "APPEND does not grow the values of %s in a run, so real ones need more memory. " +
+		"To judge that, use RPUSH on a list",
+	result.ScanRef: "KEYS in %s does not visit cluster.extra_data, so a real one blocks the node for longer. " +
+		"To judge that, give that data to a workload",
 }
 
 // cautionLines warns of the strategies that may meet the SLO only because of what their runs leave out.

@@ -176,6 +176,8 @@ const (
 	LoadingRef   RefKind = "loading"   // the reads from the named replica until it has synced
 	HandshakeRef RefKind = "handshake" // the TLS handshakes in a failover; its name is the number of processes
 	RestoreRef   RefKind = "restore"   // the limit on the size of the named workload's migrated keys
+	AppendRef    RefKind = "append"    // the growth of the named workload's strings
+	ScanRef      RefKind = "scan"      // the keys of cluster.extra_data that the named workload would visit
 )
 
 // Refs returns the subjects of the given kind, most important first. It accepts a nil receiver.

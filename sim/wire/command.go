@@ -123,6 +123,7 @@ const (
 	iterates         // goes through all keys of a node, at once or by cursor
 	copies           // copies the value of its first key to its second
 	renames          // moves the value of its first key to its second
+	appends          // makes a string longer
 )
 
 // Common combinations of flags.
@@ -344,6 +345,9 @@ func (c Command) ReadsOnePart() bool { return c.is(partial) }
 
 // MayReturnScores reports whether c is modeled with and without the WITHSCORES option.
 func (c Command) MayReturnScores() bool { return c.Cost().Score > 0 }
+
+// Appends reports whether c always makes a string longer. A simulated string keeps its size.
+func (c Command) Appends() bool { return c.is(appends) }
 
 // IsSplittable reports whether a client library can divide the keys of c among several commands, as for MGET.
 func (c Command) IsSplittable() bool { return c.is(splits) }

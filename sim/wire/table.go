@@ -150,7 +150,7 @@ var otherCommands = [...]commandInfo{
 	{"FCALL_RO", noExample, since("7.0"), reads | lua, "", Scripted, scriptSyntax, sends(54), scriptCost},
 
 	// Strings.
-	{"APPEND", example("KEY VALUE"), always, writes, "string", Constant,
+	{"APPEND", example("KEY VALUE"), always, writes | appends, "string", Constant,
 		syntax(KeysFirst, ValueAfterKey, CountNone, 1), sends(0), Cost{Base: 840, Byte: 470}},
 	{"DECRBY", example("COUNTER 2"), always, writes | accumulates, "string", Constant,
 		syntax(KeysFirst, ValueNone, CountNone, 1), status(7), Cost{Base: 500}},

@@ -99,6 +99,13 @@ func (p *runSpec) workloadCautions(m *collect.Run, i int, c result.Condition) (k
 	if c.Caps(metric.MigrationFailed) && m.MigratesHugeKey(i) {
 		kinds = append(kinds, result.RestoreRef)
 	}
+	isAboutMemory := c.Quantity.Topic == metric.AboutMemory || c.Quantity.Topic == metric.AboutContainer
+	if isAboutMemory && slices.ContainsFunc(w.Executed(), wire.Command.Appends) {
+		kinds = append(kinds, result.AppendRef)
+	}
+	if c.Quantity.IsLatency() && s.Cluster.ExtraData > 0 && slices.ContainsFunc(w.Executed(), visitsAllKeys) {
+		kinds = append(kinds, result.ScanRef)
+	}
 	return kinds
 }
 
@@ -122,3 +129,6 @@ func needsToKeepUp(c result.Condition) bool { return c.Caps(metric.Overloaded) &
 func exceeds(stall time.Duration, c result.Condition) bool {
 	return c.Quantity.IsLatency() && c.IsExceededBy(float64(stall.Microseconds()))
 }
+
+// visitsAllKeys reports whether one call of c goes through all keys of a node.
+func visitsAllKeys(c wire.Command) bool { return c.IteratesKeys() && !c.HasCursor() }
