@@ -48,6 +48,8 @@ var cautionFormats = map[result.RefKind]string{
 		"To judge that, use RPUSH on a list",
 	result.ScanRef: "KEYS in %s does not visit cluster.extra_data, so a real one blocks the node for longer. " +
 		"To judge that, give that data to a workload",
+	result.FreeRef: "the keys of %s expire after the run ends, and freeing one takes longer than a limit on " +
+		"latency. Try a duration that covers the TTL",
 }
 
 // cautionLines warns of the strategies that may meet the SLO only because of what their runs leave out.

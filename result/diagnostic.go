@@ -178,6 +178,7 @@ const (
 	RestoreRef   RefKind = "restore"   // the limit on the size of the named workload's migrated keys
 	AppendRef    RefKind = "append"    // the growth of the named workload's strings
 	ScanRef      RefKind = "scan"      // the keys of cluster.extra_data that the named workload would visit
+	FreeRef      RefKind = "free"      // the freeing of the named job's keys when they expire
 )
 
 // Refs returns the subjects of the given kind, most important first. It accepts a nil receiver.

@@ -79,16 +79,18 @@ func (s *Settings) unseenWrites(q result.Quantity) result.Omission {
 	return result.Omission{}
 }
 
-// ExpiresAfterRun reports whether w is a job whose keys have readers, and expire together after the run but before
-// the next round renews them.
+// ExpiresAfterRun reports whether w is a job whose keys expire after the run, but before the next round renews them.
 func (s *Settings) ExpiresAfterRun(w *Workload) bool {
 	ttl := w.TTL.Mean()
-	if !w.Kind.Info().Periodic || ttl == 0 || ttl >= w.Every.Mean() {
-		return false
-	}
+	return w.Kind.Info().Periodic && ttl > 0 && ttl < w.Every.Mean() &&
+		s.firstMeasuredRound(w)+ttl >= s.Warmup+s.Duration
+}
+
+// MissesTogether reports whether the keys of the job w have readers, and expire at about the same time.
+func (s *Settings) MissesTogether(w *Workload) bool {
+	ttl := w.TTL.Mean()
 	reads := func(other Workload) bool { return other.ReadShare() > 0 && w.Overlaps(&other.Spec) }
-	isTogether := w.TTL.At(0) > ttl/10*9 && w.Pace().Mean() < ttl/2
-	return isTogether && s.firstMeasuredRound(w)+ttl >= s.Warmup+s.Duration && slices.ContainsFunc(s.Workloads, reads)
+	return w.TTL.At(0) > ttl/10*9 && w.Pace().Mean() < ttl/2 && slices.ContainsFunc(s.Workloads, reads)
 }
 
 // RampsAtEnd reports whether the rate of w rises noticeably in the last few query times of the run, which is too late

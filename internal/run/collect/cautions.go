@@ -209,3 +209,12 @@ func (r *Run) MigratesHugeKey(i int) bool {
 	}
 	return false
 }
+
+// ExpiryStall returns the time for which the expiry of the first key of workload i would block its node.
+func (r *Run) ExpiryStall(i int) (longest time.Duration) {
+	for _, n := range r.cl.Nodes {
+		db := n.DB()
+		longest = max(longest, db.FreeCost(r.clients.workloads[i].First, db.Lazy(db.Memory.LazyExpire)))
+	}
+	return longest
+}

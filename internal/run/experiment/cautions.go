@@ -73,8 +73,11 @@ func (p *runSpec) workloadCautions(m *collect.Run, i int, c result.Condition) (k
 		kinds = append(kinds, result.WritesRef)
 	}
 	feelsMisses := countsMisses(c) || needsToKeepUp(c) && s.MayOverloadOrigin(w)
-	if feelsMisses && s.ExpiresAfterRun(w) {
+	if feelsMisses && s.ExpiresAfterRun(w) && s.MissesTogether(w) {
 		kinds = append(kinds, result.ExpiryRef)
+	}
+	if s.ExpiresAfterRun(w) && exceeds(m.ExpiryStall(i), c) {
+		kinds = append(kinds, result.FreeRef)
 	}
 	if needsToKeepUp(c) && s.RampsAtEnd(w) && s.MayOverloadOrigin(w) {
 		kinds = append(kinds, result.RampRef)
