@@ -40,7 +40,7 @@ func (c *Checker) missesPeer(n *node.Node) bool {
 }
 
 // checkAddresses checks that a node has the address of every peer that can send it a PING. Only two nodes that have
-// each other's old addresses can stay apart.
+// each other's old addresses can stay apart, or two whose links time out before they connect (clusterCron).
 func (c *Checker) checkAddresses() string {
 	for id, n := range c.Nodes {
 		if !n.Awake() || !c.missesPeer(n) {
@@ -48,7 +48,7 @@ func (c *Checker) checkAddresses() string {
 		}
 		for other, peer := range c.Nodes {
 			pings := peer != n && peer.Awake() && peer.GossipState().Knows(slots.Owner(id)) && !c.hasOldAddress(peer, n)
-			if pings && c.hasOldAddress(n, peer) {
+			if pings && c.hasOldAddress(n, peer) && c.Net.RoundTrip(peer.ID(), n.ID(), 0) < c.NodeTimeout {
 				return fmt.Sprintf("%s has not learned the address of %s from its PINGs", c.NodeName(id),
 					c.NodeName(other))
 			}
