@@ -183,9 +183,15 @@ func (ks *keyStats) isWiped(key wire.Key) bool {
 		return true
 	}
 	servesKey := func(n *node.Node) bool { return n.Serving() && n.DB().Has(slot, key) } // as a migration's target
-	mayBeLost := ks.cl.Index.Loss(key) > keyspace.Migrated || ks.cl.Index.Moved(slot)
-	return mayBeLost && !ks.exists(key) && !ks.cl.Index.WasEverGone(key) &&
-		!slices.ContainsFunc(ks.cl.Nodes, servesKey)
+	// A node that owns any slot may be unavailable only for now.
+	keepsKey := func(n *node.Node) bool {
+		return n.DB().Has(slot, key) && slices.Contains(ks.owners.final[:], slots.Owner(n.ID()))
+	}
+	if ks.exists(key) || ks.cl.Index.WasEverGone(key) || slices.ContainsFunc(ks.cl.Nodes, servesKey) {
+		return false
+	}
+	return ks.cl.Index.Loss(key) > keyspace.Migrated ||
+		ks.cl.Index.Moved(slot) && !slices.ContainsFunc(ks.cl.Nodes, keepsKey)
 }
 
 // locations locates all keys, and caches the result.
