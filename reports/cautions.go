@@ -34,7 +34,7 @@ var cautionFormats = map[result.RefKind]string{
 	result.ErrorsRef: "the error rate of %s exceeds the limit, but other traffic dilutes it. " +
 		"To judge it, limit errors.rate{workload: NAME}",
 	result.FlushRef: "the keys that FLUSHALL deletes in event %s are gone, but do not count as lost writes or " +
-		"wiped keys. To judge their loss, limit hit_rate",
+		"wiped keys",
 	result.ReplayRef: "the run ends before the recording of %s does. Try a longer duration",
 	result.QueueRef: "the keys of %s have no hash tag, so a real cluster rejects the scripts of each queue with " +
 		"CROSSSLOT. Give each queue its own tag",

@@ -42,12 +42,12 @@ func (p *runSpec) cautions(m *collect.Run, out *result.Strategy, objectives []re
 		if exceeds(s.UnpaidHandshakes(), c) {
 			add(result.HandshakeRef, strconv.Itoa(s.AllProcesses()))
 		}
-		if countsMisses(c) && s.CanEvict() && out.Cost.Evicted == 0 {
+		if c.Quantity.CountsMisses() && s.CanEvict() && out.Cost.Evicted == 0 {
 			if n := out.FirstToFill(); n != nil && n.MemoryFullS < metric.Horizon.Seconds() {
 				add(result.FullRef, n.ID)
 			}
 		}
-		if c.Caps(metric.LostWrites, metric.KeysWiped) && !slices.ContainsFunc(objectives, countsMisses) {
+		if c.Caps(metric.LostWrites, metric.KeysWiped) {
 			add(result.FlushRef, flushes(out)...)
 		}
 		for i := range s.Workloads {
@@ -72,7 +72,7 @@ func (p *runSpec) workloadCautions(m *collect.Run, i int, c result.Condition) (k
 	if m.SkipsHotWrites(i, c, s.StaleTime(w)) {
 		kinds = append(kinds, result.WritesRef)
 	}
-	feelsMisses := countsMisses(c) || needsToKeepUp(c) && s.MayOverloadOrigin(w)
+	feelsMisses := c.Quantity.CountsMisses() || needsToKeepUp(c) && s.MayOverloadOrigin(w)
 	if feelsMisses && s.ExpiresAfterRun(w) && s.MissesTogether(w) {
 		kinds = append(kinds, result.ExpiryRef)
 	}
@@ -121,9 +121,6 @@ func flushes(s *result.Strategy) (names []string) {
 	}
 	return names
 }
-
-// countsMisses reports whether c limits the reads that find no key.
-func countsMisses(c result.Condition) bool { return c.Quantity.CountsMisses() }
 
 // needsToKeepUp reports whether c rules out an overload.
 func needsToKeepUp(c result.Condition) bool { return c.Caps(metric.Overloaded) && c.IsExceededBy(1) }
