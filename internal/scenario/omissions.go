@@ -14,7 +14,7 @@ import (
 // Omission returns something that could make q worse, but that a run of s leaves out. It returns the zero value if
 // there is none. Only unseen writes count against a default objective, because those limits are so loose.
 func (s *Settings) Omission(q result.Quantity, isDefault bool) result.Omission {
-	if writes := s.unseenWrites(q); writes.Kind != "" || isDefault {
+	if writes := s.unseenWrites(q, isDefault); writes.Kind != "" || isDefault {
 		return writes
 	}
 	isAboutCallers := q.IsLatency() || q.Topic == metric.AboutErrors
@@ -52,13 +52,14 @@ func (s *Settings) movesExtraData(e *fault.Event) bool {
 // unseenWrites returns the writes that could make q worse but are invisible to readers in the simulation.
 // It returns the zero value if there are none. Such writes cause stale reads. If they invalidate cached values, they
 // also add to the load, and so to the latency of every workload. So do deletes if the misses go to an origin.
-func (s *Settings) unseenWrites(q result.Quantity) result.Omission {
+func (s *Settings) unseenWrites(q result.Quantity, isDefault bool) result.Omission {
 	for i := range s.Workloads {
 		w := &s.Workloads[i]
 		purges := func(other Workload) bool {
 			return slices.ContainsFunc(other.Sent(), wire.Command.Deletes) && w.isKeptApartFrom(&other)
 		}
-		if w.ReadShare() > 0 && (q.CountsMisses() || q.IsLatency() && s.Origin.Enabled()) {
+		feelsMisses := q.CountsMisses() || q.IsLatency() && s.Origin.Enabled() && (!isDefault || s.MayOverloadOrigin(w))
+		if feelsMisses && w.ReadShare() > 0 {
 			if j := slices.IndexFunc(s.Workloads, purges); j >= 0 {
 				return result.Omission{Kind: result.WritesToOtherKeys, Subject: s.Workloads[j].Name}
 			}
