@@ -160,7 +160,7 @@ const (
 	RoundRef     RefKind = "round"     // a round of the named job after the last rise of the load
 	ExpiryRef    RefKind = "expiry"    // the first expiry of the keys that the named setting or job fills at once
 	CreditRef    RefKind = "credit"    // the burst credit that some node is using up when the run ends; it has no name
-	WritesRef    RefKind = "writes"    // enough writes to the cached keys of the named workload to show their stale reads
+	WritesRef    RefKind = "writes"    // enough writes to the named workload's cached keys to show stale reads
 	SyncRef      RefKind = "sync"      // the rest of the named replica's full sync
 	StaleRef     RefKind = "stale"     // later reads from the named replica, which is cut off
 	ValuesRef    RefKind = "values"    // the largest values of the named workload
@@ -172,7 +172,7 @@ const (
 	ErrorsRef    RefKind = "errors"    // the error rate of the named workload, which the others dilute
 	FlushRef     RefKind = "flush"     // the keys that the named event deletes
 	ReplayRef    RefKind = "replay"    // the rest of the named workload's recording
-	QueueRef     RefKind = "queue"     // the other keys of the named workload's queues, which have no hash tag
+	CrossSlotRef RefKind = "crossslot" // the other keys of the named workload's commands, without a hash tag
 	LoadingRef   RefKind = "loading"   // the reads from the named replica until it has synced
 	HandshakeRef RefKind = "handshake" // the TLS handshakes in a failover; its name is the number of processes
 	RestoreRef   RefKind = "restore"   // the limit on the size of the named workload's migrated keys

@@ -8,6 +8,7 @@ import (
 	"hotslot/internal/scenario/schema"
 	"hotslot/result"
 	"hotslot/sim/fault"
+	"hotslot/sim/slots"
 	"hotslot/sim/wire"
 )
 
@@ -138,4 +139,22 @@ func (s *Settings) UnpaidHandshakes() time.Duration {
 	}
 	costs, _ := s.Node.CostModel() // checked when the scenario was loaded
 	return time.Duration(s.AllProcesses()) * costs.Handshake
+}
+
+// MayCrossSlots reports whether the real commands of w use several keys without a hash tag, whereas a run lets one
+// key stand for them all.
+func (s *Settings) MayCrossSlots(w *Workload) bool {
+	combinesKeys := func(c wire.Command) bool {
+		return c.Moves() || c.Renames() || c.IsMultiKey() && c.Complexity() == wire.Linear
+	}
+	return s.LacksQueueTag(w) || w.BatchSize() == 1 && slices.ContainsFunc(w.Sent(), combinesKeys) && s.lacksTag(w)
+}
+
+// lacksTag reports whether the cluster has slots, and some key of w has no hash tag.
+func (s *Settings) lacksTag(w *Workload) bool {
+	isUntagged := func(key string) bool {
+		_, hasTag := slots.Tag(key)
+		return !hasTag
+	}
+	return s.Cluster.HasSlots() && (!w.HasTag() || slices.ContainsFunc(w.KeyList, isUntagged))
 }

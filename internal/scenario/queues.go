@@ -127,5 +127,5 @@ func (s *Settings) queueNotes() (notes []string) {
 // show that, because one key stands for all keys of a queue.
 func (s *Settings) LacksQueueTag(w *Workload) bool {
 	p := w.ConsumerProtocol()
-	return p != nil && p.UsesMarker() && s.Cluster.HasSlots() && !w.HasTag()
+	return p != nil && p.UsesMarker() && s.lacksTag(w)
 }

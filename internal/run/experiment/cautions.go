@@ -96,8 +96,8 @@ func (p *runSpec) workloadCautions(m *collect.Run, i int, c result.Condition) (k
 	if run := s.Warmup + s.Duration; w.ReplayLength() > run+run/100 {
 		kinds = append(kinds, result.ReplayRef)
 	}
-	if s.LacksQueueTag(w) {
-		kinds = append(kinds, result.QueueRef)
+	if s.MayCrossSlots(w) {
+		kinds = append(kinds, result.CrossSlotRef)
 	}
 	if c.Caps(metric.MigrationFailed) && m.MigratesHugeKey(i) {
 		kinds = append(kinds, result.RestoreRef)
