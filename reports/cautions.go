@@ -36,8 +36,8 @@ var cautionFormats = map[result.RefKind]string{
 	result.FlushRef: "the keys that FLUSHALL deletes in event %s are gone, but do not count as lost writes or " +
 		"wiped keys",
 	result.ReplayRef: "the run ends before the recording of %s does. Try a longer duration",
-	result.CrossSlotRef: "the keys of %s have no hash tag, and a run gives each command only one. A real cluster " +
-		"rejects a command or script with CROSSSLOT if its keys are in different slots",
+	result.CrossSlotRef: "a run gives each command of %s one key, but real ones have several. They fail with " +
+		"CROSSSLOT unless those are in one slot, so check that they share a hash tag",
 	result.LoadingRef: "the run ends before the resync of %s does. A replica rejects reads while it loads a " +
 		"snapshot, and may lack keys until then. Try a longer duration",
 	result.HandshakeRef: "connections open at no cost, but in a failover, the TLS handshakes of %s client processes " +
