@@ -18,6 +18,10 @@ const (
 // TypicalKeyLen is the default length of a key name in bytes.
 const TypicalKeyLen = 20
 
+// FieldNameLen is the length in bytes of the name of a field in a hash or a stream entry. The size of an element does
+// not include it.
+const FieldNameLen = 8
+
 // KeyBytes is the size of a key name of the default length in a command or a snapshot,
 // including its RESP framing.
 const KeyBytes = TypicalKeyLen + 7
