@@ -96,17 +96,10 @@ func (w *Workload) newKeySet(label string, isOther bool, prefix string) *keySet 
 	if isOther {
 		k.prefix += labelPrefix("other")
 	}
-	k.Type, k.Elements = label, w.initialElements()
-	valueBytes := int(w.Settings.ValueSize)
-	switch rest := valueBytes - len(k.member(0)); label { // A member's name is part of the element's size.
-	case counterLabel:
-		k.Type, valueBytes = "string", 1
-	case "hash", "stream":
-		valueBytes = rest
-	case "list", "set", "zset":
-		k.Padding = strings.Repeat("0", max(0, rest))
+	k.Data = NewData(label, w.initialElements(), int(w.Settings.ValueSize))
+	if label == counterLabel {
+		k.Type, k.Value = "string", "0"
 	}
-	k.Value = strings.Repeat("0", max(1, valueBytes))
 	return k
 }
 

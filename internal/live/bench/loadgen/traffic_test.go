@@ -46,7 +46,7 @@ func TestCommandsThatAreSent(t *testing.T) {
 		},
 
 		keys + `mix = { xadd = 1 }, type = "stream", max_length = 9, value_size = 1`: {
-			"XADD MAXLEN ~ 9 * field 0": 100,
+			"XADD MAXLEN ~ 9 * f0000000 0": 100,
 		},
 
 		`kind = "batch", keys = "{a}%d", count = 3, size = 3, order = "given", chunk_size = 2`: {
@@ -129,5 +129,41 @@ func TestCollectionsAreLargeEnoughForTheirReads(t *testing.T) {
 		if got := build(t, settings)[0].keySets[0].Elements; got != want {
 			t.Errorf("%s: the set has %d members, want %d", settings, got, want)
 		}
+	}
+}
+
+func TestSizesOfElements(t *testing.T) {
+	for settings, want := range map[string][]int{ // lengths of the last arguments
+		`type = "list", mix = { rpush = 1 }`:              {10},
+		`type = "set", mix = { sadd = 1 }`:                {10},
+		`type = "set", mix = { sadd = 1 }, grows = true`:  {10},
+		`type = "zset", mix = { zadd = 1 }`:               {6, 10},
+		`type = "hash", mix = { hset = 1 }`:               {8, 10},
+		`type = "hash", mix = { hset = 1 }, grows = true`: {8, 10},
+		`type = "stream", mix = { xadd = 1 }`:             {8, 10},
+	} {
+		all := build(t, settings+`, kind = "keys", keys = "k", rate = "100/s", elements = 50, value_size = 10`)
+		commands := slices.Collect(Fill(all, 1))
+		for op := range Operations(all, 1, time.Second) {
+			commands = append(commands, op.Commands()...)
+		}
+		for _, c := range commands {
+			hasLength := func(arg string, n int) bool { return len(arg) == n }
+			if !slices.EqualFunc(c.Args[len(c.Args)-len(want):], want, hasLength) {
+				t.Errorf("%s: sent %q, want last arguments of %v bytes", settings, c.Args, want)
+				break
+			}
+		}
+	}
+}
+
+// Members that would not be distinct at their stated size are longer.
+func TestShortMembersAreDistinct(t *testing.T) {
+	d, seen := NewData("set", 100, 2), map[string]bool{}
+	for i := range d.Elements {
+		seen[d.Member(i)] = true
+	}
+	if len(seen) != d.Elements {
+		t.Errorf("%d of %d members are distinct", len(seen), d.Elements)
 	}
 }
