@@ -18,7 +18,7 @@ FUZZTIME ?= 5m
 # The profile for optimized builds, or "off". It is not named default.pgo, which would slow down every first build.
 export PGO ?= cmd/simulate/release.pgo
 
-.PHONY: help build build-pgo test test-slow test-full race fmt lint cross-check cross-build vulncheck generate scenarios site site-test validate conform swarm scoreboard realbench advice-check import-check release-check java-check client-check review-check review-accuracy determinism page-test fuzz bench pgo dist snapshot slurm-check e2e module-path
+.PHONY: help build build-pgo test test-slow test-full race fmt lint cross-check cross-build vulncheck generate scenarios site site-test validate conform counts swarm scoreboard realbench advice-check import-check release-check java-check client-check review-check review-accuracy determinism page-test fuzz bench pgo dist snapshot slurm-check e2e module-path
 
 help: ## List the targets
 	@sed -nE 's/^([a-z0-9-]+):.*## /\1\t/p' Makefile | expand -t 17
@@ -91,6 +91,9 @@ validate: ## Compare the simulator with measurements of real servers, as in: mak
 
 conform: ## Compare failover and migration with real clusters (needs redis-server and nft), as in: make conform FLAGS='-random 20'
 	$(call dev,conform) $(FLAGS)
+
+counts: ## Compare bytes, memory and errors with real clusters (needs redis-server), as in: make counts FLAGS='-random 100 -list'
+	$(call dev,counts) $(FLAGS)
 
 swarm: ## Check invariants on random scenarios, as in: make swarm FLAGS='-seeds 5000'
 	$(call dev,swarm) $(FLAGS)
