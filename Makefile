@@ -69,6 +69,7 @@ vulncheck: ## Check the dependencies for known vulnerabilities (needs access to 
 generate: ## Update the page bundle, the generated docs and the golden files
 	go generate ./reports/...
 	HOTSLOT_FULL=1 go test -timeout 30m $$(go list -f '{{.ImportPath}} {{.TestImports}} {{.XTestImports}}' ./... | awk '/testutil\/golden/ {print $$1}') -rewrite
+	go test -C dev ./counts -run TestSample -rewrite
 
 scenarios: build ## Check the thresholds of every shipped scenario
 	HOTSLOT_FULL=1 .ci/run-scenarios ./simulate

@@ -70,10 +70,12 @@ func (o *outcome) addInfo(node int, fields info, reads []command) {
 // tolerance is the percentage of a real count by which a simulated one may differ.
 const tolerance = 15
 
+const pingBytes = int64(len("*1\r\n$4\r\nping\r\n"))
+
 // A kind is a kind of count, which is judged on its own.
 type kind struct {
 	name   string
-	noise  int64 // two runs on real servers can differ by this much, however small the count is
+	noise  int64 // timing can change a count by this much, however small it is
 	values func(*outcome) map[string][]int64
 }
 
@@ -90,7 +92,8 @@ var kinds = []kind{
 	}},
 	{"request", 0, func(o *outcome) map[string][]int64 { return unnamed(o.Request) }},
 	{"reply", 0, func(o *outcome) map[string][]int64 { return unnamed(o.Reply) }},
-	{"replication", 0, func(o *outcome) map[string][]int64 { return unnamed(o.Replication) }},
+	// A simulated primary pings its replica every 10 s.
+	{"replication", primaries * pingBytes, func(o *outcome) map[string][]int64 { return unnamed(o.Replication) }},
 	// A read can overtake the write that creates its key.
 	{"hits", 2, func(o *outcome) map[string][]int64 { return unnamed(o.Hits, o.Misses) }},
 	{"keys", 0, func(o *outcome) map[string][]int64 { return unnamed(o.Keys) }},

@@ -79,18 +79,17 @@ func (c *testCase) traffic() (*traffic, error) {
 	return t, nil
 }
 
-// create adds a key of w with its initial value, unless the name is known.
+// create adds a key of w. It gets its initial value from the first workload that names it, and a TTL from any.
 func (t *traffic) create(w *workload, name string) {
-	if t.keys[name] != nil {
-		return
+	k, isKnown := t.keys[name]
+	if !isKnown {
+		k = &key{name: name}
+		t.keys[name] = k
 	}
-	k := &key{name: name}
-	t.keys[name] = k
-	if w.startsEmpty {
-		return
+	if !isKnown && !w.startsEmpty {
+		stored := shape{w.dataType, w.elements, cmp.Or(w.storedSize, w.valueSize)}
+		t.fill = append(t.fill, k.fill(new(stored.data()), 50)...)
 	}
-	stored := shape{w.dataType, w.elements, cmp.Or(w.storedSize, w.valueSize)}
-	t.fill = append(t.fill, k.fill(new(stored.data()), 50)...)
 	if w.ttl > 0 {
 		t.fill = append(t.fill, t.args(w, "pexpire", k))
 	}
