@@ -20,6 +20,11 @@
 //
 //	make realbench FLAGS='-config commands -with "chrt -f 10"'
 //
+// With -config memory, it measures the memory of keys of each type and size on one server, which takes about a
+// minute, and prints a file for sim/keyspace/testdata/memory.
+//
+//	make realbench FLAGS='-config memory -server valkey-server'
+//
 // With -config advice, it applies the first suggestion of simulate advise for each scenario in
 // the situations directory, and compares the change in the busiest node's CPU time with the
 // prediction. It fails if they disagree. Here the load generator needs real-time priority too.
@@ -61,6 +66,7 @@ type options struct {
 	setups    []string      // mitigation scenarios to run instead of a design
 	commands  bool          // measure the cost of commands instead
 	command   string        // the only one to measure; "" for all
+	memory    bool          // measure the memory of keys instead
 	advice    adviceOptions // used if it has situations
 	libraries []string      // whose load to import instead
 	java      *javaCase     // to measure instead, if not nil
@@ -78,6 +84,8 @@ func main() {
 		return
 	case err == nil && o.commands:
 		err = measureCommands(ctx, o, o.command, os.Stdout)
+	case err == nil && o.memory:
+		err = measureMemory(ctx, o, os.Stdout)
 	case err == nil && len(o.advice.situations) > 0:
 		err = checkAdvice(ctx, o, os.Stdout)
 	case err == nil && len(o.libraries) > 0:
@@ -101,6 +109,7 @@ func parse(args []string) (o options, err error) {
 		"`NAME` of the experiment: PRIMARIESxREPLICAS_TIMEOUT, with the node\n"+
 			"timeout in ms and an optional _stop suffix to pause instead of kill; or\n"+
 			"a scenario in testdata/scenarios/measured, such as split-4; or mitigations for all of those;\n"+
+			"or memory for the memory of keys of each type and size;\n"+
 			"or commands for the CPU time of each command, or commands/NAME for one; or advice to check the advice\n"+
 			"for all situations, or advice/PATTERNS for some, such as advice/hot-*,big-hash; or libraries to\n"+
 			"check the advice on live imports, or libraries/NAME for one library; or\n"+
@@ -123,7 +132,8 @@ func parse(args []string) (o options, err error) {
 	design, ok := validation.ParseDesign(*config)
 	kind, command, _ := strings.Cut(*config, "/")
 	o.commands, o.command = kind == "commands", command
-	if o.commands || len(o.setups)+len(o.advice.situations)+len(o.libraries) > 0 {
+	o.memory = *config == "memory"
+	if o.commands || o.memory || len(o.setups)+len(o.advice.situations)+len(o.libraries) > 0 {
 		// check the port range against the largest setup
 		design, ok = validation.Design{Primaries: 12, Replicas: 1}, true
 	}
