@@ -60,6 +60,10 @@ type Model struct {
 	// entry is the distribution of that command's base cost.
 	BaseDistribution [wire.NumCommands]*sim.Quantiles
 
+	// IncludesElements marks the commands whose base cost is a stated time that
+	// covers all of their work on the elements of collections.
+	IncludesElements [wire.NumCommands]bool
+
 	// customNames holds the names of the declared commands, in order.
 	customNames [2 * wire.MaxCustom]string
 

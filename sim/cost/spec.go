@@ -26,7 +26,7 @@ type Spec struct {
 	WakeUp           *float64                    `toml:"wake_up" advanced:"true" range:"0 to 100" about:"added CPU time after a long sleep, when CPU caches are cold, as a multiple of event_loop plus connection"`
 	Connection       *time.Duration              `toml:"connection" advanced:"true" range:"0s to 1h" about:"CPU time per connection served in a cycle, half for reading and half for writing"`
 	Command          *sim.Distribution           `toml:"command" range:"0s to 1h" about:"CPU time of a single-key command; can be a distribution"`
-	CommandTime      map[string]sim.Distribution `toml:"commands" range:"0s to 1h" about:"CPU times of specific single-key commands, such as { get = \"5us\", eval = \"lognormal(1ms, 20ms)\" }"`
+	CommandTime      map[string]sim.Distribution `toml:"commands" range:"0s to 1h" about:"CPU times of single-key commands, including their elements, such as { get = \"5us\", eval = \"lognormal(1ms, 20ms)\" }"`
 	CustomReads      map[string]sim.Distribution `toml:"custom_reads" class:"system" range:"0s to 1h" about:"up to 8 read commands that are not modeled, such as those of modules, with their CPU times: { \"json.get\" = \"5us\" }"`
 	CustomWrites     map[string]sim.Distribution `toml:"custom_writes" class:"system" range:"0s to 1h" about:"up to 8 write commands that are not modeled, with their CPU times: { \"json.set\" = \"12us\" }"`
 	ExtraKey         *time.Duration              `toml:"extra_key" advanced:"true" range:"0s to 1s" about:"CPU time for each key of a command after the first"`
@@ -205,8 +205,9 @@ func (s Spec) resolveCommands(c *Model) error {
 		if command.IsTopologyQuery() { // The override replaces the size-dependent costs too.
 			c.Commands[command] = wire.Cost{}
 		}
-		if command.Complexity() != wire.Linear { // The override already includes the per-element cost.
-			c.Commands[command].Element, c.Commands[command].Level, c.Commands[command].Score = 0, 0, 0
+		c.IncludesElements[command] = s.timeIncludesElements(command)
+		if !command.CarriesValues() { // Its cost per byte is not for copying, but for the work itself, as in BITCOUNT.
+			c.Commands[command].Byte = 0
 		}
 		c.Commands[command].Base, c.BaseDistribution[command] = d.Mean(), s.quantiles(d)
 	}
@@ -220,6 +221,14 @@ func (s Spec) resolveCommands(c *Model) error {
 		}
 	}
 	return nil
+}
+
+// timeIncludesElements reports whether a time that CommandTime gives to c covers the work on elements. The calls of a
+// script have their own times. A scenario that also states the time per element, as an import does, has divided the
+// time of reading a whole collection between the two settings.
+func (s Spec) timeIncludesElements(c wire.Command) bool {
+	isDivided := s.Element != nil && c.Complexity() == wire.Linear
+	return c.Complexity() != wire.Scripted && !isDivided
 }
 
 // TimeOf returns the time that CommandTime gives to c, if any. The time of EVAL

@@ -66,6 +66,11 @@ func (db *database) callMessage(m *wire.Message, call wire.Call, key wire.Key) (
 
 // callCost returns the mean cost of running a message from callMessage as a standalone command.
 func (db *database) callCost(sub *wire.Message, onKey bool) time.Duration {
+	return db.statedOr(sub, db.modeledCallCost(sub, onKey))
+}
+
+// modeledCallCost is like callCost, but always adds the work on elements.
+func (db *database) modeledCallCost(sub *wire.Message, onKey bool) time.Duration {
 	class := sub.Command.Complexity()
 	switch {
 	case class == wire.Constant && onKey:

@@ -157,23 +157,35 @@ func (n *Node) commandCost(m *wire.Message) time.Duration {
 		mean = max(0, mean-n.prefetcher.savings(m, &n.conns))
 	}
 	if m.Command.HasKeys() {
-		if n.db.keys.Elements != nil {
-			mean += n.db.elementCost(m)
-		}
 		mean += n.db.keys.RehashStep()
 	}
 	return costs.Sample(m.Command, mean+askingCost(costs, m), n.costRandom, m.DrawIndex())
 }
 
-// dataCost returns the mean execution time of a command on the node's data, apart from [database.elementCost].
+// dataCost returns the mean execution time of a command on the node's data.
 func (n *Node) dataCost(m *wire.Message) time.Duration {
+	var mean time.Duration
 	switch {
 	case m.Command.Complexity() == wire.Constant:
-		return n.db.baseCost(m)
+		mean = n.db.baseCost(m)
 	case m.Command.HasKeys():
-		return n.db.variableCost(m)
+		mean = n.db.variableCost(m)
+	default:
+		mean = n.db.keyspaceCost(m, n.router.view, n.router.shard)
 	}
-	return n.db.keyspaceCost(m, n.router.view, n.router.shard)
+	if n.db.keys.Elements != nil && m.Command.HasKeys() {
+		mean += n.db.elementCost(m)
+	}
+	return n.db.statedOr(m, mean)
+}
+
+// statedOr returns the modeled cost of m, unless the scenario states a time that includes the elements. The model has
+// to run either way, because it also sizes the reply and gives the background thread its work.
+func (db *database) statedOr(m *wire.Message, modeled time.Duration) time.Duration {
+	if db.proc.env.Costs.IncludesElements[m.Command] {
+		return db.baseCost(m)
+	}
+	return modeled
 }
 
 // MeanCost returns the mean time that the node would take to execute op, which has one key, on its data as it is now.
@@ -181,7 +193,7 @@ func (n *Node) dataCost(m *wire.Message) time.Duration {
 func (n *Node) MeanCost(op wire.Op) time.Duration {
 	m := &wire.Message{Command: op.Command, Key: op.Key, Slot: op.Slot, Keys: 1, Arg: op.Count,
 		Size: int64(op.ValueBytes)}
-	return n.dataCost(m) + n.db.elementCost(m)
+	return n.dataCost(m)
 }
 
 // askingCost returns the cost of the ASKING command that precedes m, if there is one.

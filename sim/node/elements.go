@@ -113,8 +113,5 @@ func (db *database) keyspaceCost(m *wire.Message, view *slots.Table, shard slots
 	costs := db.proc.env.Costs
 	c := &costs.Commands[m.Command]
 	m.SetReplyElements(1, 0)
-	if c.Element == 0 { // The scenario gives the time of the whole command.
-		return c.Base
-	}
 	return c.Base + time.Duration(keys.Elements)*c.Element + costs.UncachedCost(keys.Type, keys.Elements)
 }
