@@ -292,7 +292,7 @@ func (s *Settings) maxCollectionBytes(group []*Workload) float64 {
 
 // addedBytes returns [cluster.KeySet.AddedBytes] for the collections of group.
 func (s *Settings) addedBytes(group []*Workload) float64 {
-	const many = 1000 // elements, among which the overhead of the key is negligible
+	const many = 3000 // elements, which dwarf the overhead of the key and leave a hash table typically full
 	var commands, bytes float64
 	for _, w := range group {
 		t, long := s.trafficOf(w), *w

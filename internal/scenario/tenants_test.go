@@ -8,20 +8,20 @@ const (
 )
 
 func TestTenants(t *testing.T) {
-	// A key takes 536 bytes: 448 for the value, 16 for its header and 72 for the name and tables.
-	const size, quarter = "total_size = '53.6MB'\n", "share = '25%'\n"
+	// A key takes 528 bytes: 448 for the value, 16 for its header and 64 for the name and tables.
+	const size, quarter = "total_size = '52.8MB'\n", "share = '25%'\n"
 	for _, tt := range []struct {
 		name, text        string
 		appKeys, acmeKeys int
 	}{
 		{"share of the keys", appWorkload + "count = 1000\n" + acmeTenant + quarter, 750, 250},
 		{"share of the data", appWorkload + size + acmeTenant + quarter, 75_000, 25_000},
-		{"own size", appWorkload + size + acmeTenant + quarter + "total_size = '5.36MB'", 90_000, 10_000},
+		{"own size", appWorkload + size + acmeTenant + quarter + "total_size = '5.28MB'", 90_000, 10_000},
 		{"own count", appWorkload + size + acmeTenant + quarter + "count = 10", 99_990, 10},
 		{"smaller values keep the count", appWorkload + size + acmeTenant + quarter +
 			"[strategy.s.workload.app]\nvalue_size = '10B'", 75_000, 25_000},
 		{"a new size changes it", appWorkload + size + acmeTenant + quarter +
-			"[strategy.s.workload.app]\ntotal_size = '107.2MB'", 150_000, 50_000},
+			"[strategy.s.workload.app]\ntotal_size = '105.6MB'", 150_000, 50_000},
 		{"so does a count", appWorkload + size + acmeTenant + quarter + "[strategy.s.workload.app]\ncount = 400", 300,
 			100},
 	} {

@@ -188,11 +188,12 @@ func (c *Config) keptShare(set *KeySet, turnover *cache.Turnover) float64 {
 // projectSet adds set to the outlook of each primary. The turnover is nil if its writes do not matter.
 func (cl *Cluster) projectSet(set *KeySet, turnover *cache.Turnover, owners []int) {
 	type totals struct {
-		keys, all, initial, held, live, adds float64
-		classes                              []classOutlook
+		keys, all, grown, held, live, adds float64
+		classes                            []classOutlook
 	}
 	byNode := make([]totals, len(cl.Nodes))
 	start := keyspace.Keys{Dataset: cl.initialKeys, Overhead: cl.Nodes[0].DB().Overhead}
+	resizes := start.Resizes(set.First)
 	var ttl int64
 	if set.Expires {
 		ttl = start.TTL
@@ -213,12 +214,17 @@ func (cl *Cluster) projectSet(set *KeySet, turnover *cache.Turnover, owners []in
 		}
 		t.keys++
 		t.all += size
-		t.initial += initial
 		db := cl.Nodes[node].DB()
 		held := float64(db.BytesOf(key))
 		t.held += held
 		if !db.KeyIsExpired(cl.Span.To, key) {
 			t.live += held
+		}
+		if resizes && initial > 0 {
+			t.grown -= float64(start.TrendOf(key))
+		}
+		if resizes && held > 0 && !db.KeyIsExpired(cl.Span.To, key) {
+			t.grown += float64(db.TrendOf(key))
 		}
 		if adds != nil {
 			t.adds += adds[key]
@@ -235,8 +241,8 @@ func (cl *Cluster) projectSet(set *KeySet, turnover *cache.Turnover, owners []in
 	for node, t := range byNode {
 		s := setOutlook{today: max(t.live, set.Stated*set.Weight()*t.all), kept: kept, limit: math.Inf(1)}
 		s.classes = slices.DeleteFunc(t.classes, func(c classOutlook) bool { return c.all == 0 })
-		if start.Resizes(set.First) {
-			s.grown, s.added = max(0, t.live-t.initial), t.adds*set.AddedBytes
+		if resizes {
+			s.grown, s.added = max(0, t.grown), t.adds*set.AddedBytes
 		}
 		if set.MustBeKept && t.keys > 0 {
 			s.neededKeys, s.keyBytes = t.keys*set.Weight(), max(1, t.all/t.keys)

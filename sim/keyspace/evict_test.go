@@ -48,7 +48,7 @@ func (c *cacheTrial) hitRate(has func(at sim.Time, key wire.Key) bool, put func(
 func (c *cacheTrial) dbHitRate(policy string, samples int) float64 {
 	m := schema.Default[Memory]()
 	m.MaxmemoryPolicy, m.MaxmemorySamples = policy, samples
-	m.Maxmemory = int64(c.capacity) * (clusterOverhead.Key + stringBytes(100))
+	m.Maxmemory = int64(c.capacity) * clusterOverhead.EntryBytes(16, Hash, 0, 100)
 	db := New(&Keys{
 		Dataset:  Dataset{Count: c.keys, Values: slices.Repeat([]uint32{100}, c.keys)},
 		Costs:    new(Costs),

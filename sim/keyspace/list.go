@@ -149,9 +149,9 @@ func (db *DB) resize(key wire.Key, elements, bytes uint32) {
 	l.longest = max(l.longest, elements)
 	db.Elements[key], db.Values[key] = elements, bytes
 	if u := db.used; u != nil && u.all.Has(key) {
-		now := db.SizeOf(key)
-		u.bytes += now - u.lists[key]
-		u.listBytes += now - u.lists[key]
+		was, now := u.lists[key], listMemory{db.SizeOf(key), db.TrendOf(key)}
+		u.bytes += now.bytes - was.bytes
+		u.listBytes += now.trend - was.trend
 		u.lists[key] = now
 	}
 }

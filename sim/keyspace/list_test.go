@@ -54,7 +54,7 @@ func TestLists(t *testing.T) {
 		}
 		bytes := int64(0)
 		if length > 0 {
-			bytes = clusterOverhead.Key + clusterOverhead.collectionBytes(List, int64(length), element*int64(length))
+			bytes = clusterOverhead.EntryBytes(16, List, int64(length), element*int64(length))
 		}
 		total, _ := db.ListStats()
 		if _, used := db.UsedMemory(); int(db.Elements[0]) != length || int(total) != length ||

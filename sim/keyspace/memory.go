@@ -45,17 +45,20 @@ func (m *Memory) timeLimit() time.Duration {
 	return limit
 }
 
+// listMemory holds the results of [Keys.SizeOf] and [Keys.TrendOf] for a list.
+type listMemory struct{ bytes, trend int64 }
+
 // usedMemory tracks the memory used by a primary's keys and supports random sampling for
 // eviction. Replicas do not evict, so they share their primary's usedMemory until they are
 // promoted.
 type usedMemory struct {
 	all          RandomSet
-	volatile     RandomSet          // keys with a TTL
-	bytes        int64              // total size of all keys
-	lists        map[wire.Key]int64 // bytes currently accounted for each list
-	listBytes    int64              // their sum
-	inSlot       []int32            // number of keys in each slot; allocated on first use
-	slotOverhead int64              // total overhead of nonempty slots, in bytes
+	volatile     RandomSet               // keys with a TTL
+	bytes        int64                   // total size of all keys
+	lists        map[wire.Key]listMemory // memory currently accounted for each list
+	listBytes    int64                   // sum of their trends
+	inSlot       []int32                 // number of keys in each slot; allocated on first use
+	slotOverhead int64                   // total overhead of nonempty slots, in bytes
 	pool         [poolSize]evictionPoolEntry
 	samples      []evictionPoolEntry // scratch space
 	evicting     bool                // the last eviction pass hit its time limit
@@ -265,10 +268,11 @@ func fillRemainder(nodes []*DB, view *slots.Table, rest []wire.Key) {
 
 // SizeOf returns the memory used by key and its value, in bytes.
 func (k *Keys) SizeOf(key wire.Key) int64 {
-	if k.Elements != nil && k.Elements[key] > 0 {
-		return k.keyBytes(key) + k.collectionBytes(k.typeOf(key), int64(k.Elements[key]), int64(k.Values[key]))
+	kind, elements := Hash, int64(0)
+	if k.Elements != nil {
+		kind, elements = k.typeOf(key), int64(k.Elements[key])
 	}
-	return k.keyBytes(key) + stringBytes(int64(k.Values[key]))
+	return k.EntryBytes(k.nameLength(key), kind, elements, int64(k.Values[key]))
 }
 
 // ttlBytes returns the memory used by key's initial TTL, or 0 if it has none.
@@ -282,8 +286,8 @@ func (k *Keys) ttlBytes(key wire.Key) int64 {
 // countedSize returns the number of bytes that this node has accounted for key. For a list it can
 // differ from SizeOf, because another node may have resized the list since.
 func (db *DB) countedSize(key wire.Key) int64 {
-	if bytes, ok := db.used.lists[key]; ok {
-		return bytes
+	if counted, ok := db.used.lists[key]; ok {
+		return counted.bytes
 	}
 	return db.SizeOf(key)
 }
@@ -309,10 +313,10 @@ func (db *DB) account(u *usedMemory, key wire.Key) (added bool) {
 		db.countInSlot(u, key, 1)
 		if db.Resizes(key) {
 			if u.lists == nil {
-				u.lists = map[wire.Key]int64{}
+				u.lists = map[wire.Key]listMemory{}
 			}
-			u.lists[key] = bytes
-			u.listBytes += bytes
+			u.lists[key] = listMemory{bytes, db.TrendOf(key)}
+			u.listBytes += u.lists[key].trend
 		}
 	}
 	if db.Expires != nil && db.Expires.At[key] != sim.Never {
@@ -329,7 +333,7 @@ func (db *DB) untrack(key wire.Key) {
 		u.volatile.Remove(key)
 		u.bytes -= db.countedSize(key)
 		db.countInSlot(u, key, -1)
-		u.listBytes -= u.lists[key]
+		u.listBytes -= u.lists[key].trend
 		delete(u.lists, key)
 	}
 }
@@ -369,7 +373,7 @@ func (db *DB) UsedMemory() (keys int, bytes int64) {
 	return db.used.all.Len(), db.used.bytes + db.overheadBytes()
 }
 
-// CollectionBytes returns the part of [DB.UsedMemory] in collections that change size.
+// CollectionBytes returns the sum of [Keys.TrendOf] for the collections that change size.
 func (db *DB) CollectionBytes() int64 {
 	if db.used == nil {
 		return 0

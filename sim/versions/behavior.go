@@ -341,14 +341,32 @@ type Behavior struct {
 	LazyFlush         bool // values are freed in a background thread by default (lazyfree-lazy-*)
 }
 
-// MemoryOverhead holds a version's memory overheads in bytes, excluding the contents of values and
-// elements.
+// MemoryOverhead describes how a version lays out keys and values in memory. Its sizes are in bytes.
 type MemoryOverhead struct {
-	Key             int64 // per key, for a 16-byte name and its hash table bucket
-	TTL             int64 // additional bytes per key with a TTL
-	InCluster       int64 // additional bytes per key in cluster mode
-	Slot            int64 // per non-empty slot in cluster mode
-	Hash, Set, ZSet int64 // per element of a collection that is not compactly encoded
+	Key       int64 // per key, for a 16-byte name and its hash table bucket
+	TTL       int64 // additional bytes per key with a TTL
+	InCluster int64 // additional bytes per key in cluster mode
+	Slot      int64 // per non-empty slot in cluster mode
+
+	// FineClasses spaces the size classes up to 64 bytes by 8 instead of 16, as the bundled jemalloc does. The
+	// versions up to Redis 7.0 follow Debian's build, which uses the system's jemalloc.
+	FineClasses bool
+	// EmbedLimit is the largest allocation that holds both a key's name and its string value, or 0 if they never
+	// share one. EmbedHeader is the rest of that allocation.
+	EmbedLimit, EmbedHeader int64
+	// PacksListsAndSets stores a small list or set as one listpack, like a small hash or sorted set.
+	PacksListsAndSets bool
+
+	Hash, Set, ZSet TableOverhead // of a collection that is not a listpack
+	Stream          int64         // of an empty stream
+}
+
+// A TableOverhead holds the overheads of a collection that has a hash table, in bytes.
+type TableOverhead struct {
+	Header int64 // per collection
+	Entry  int64 // per element, in other allocations than the element itself
+	Inline int64 // per element, in its own allocation: a field's name, or a skip list node
+	Bucket int64 // per bucket, of which there is a power of two; 0 if Entry includes them
 }
 
 // Atomic identifies the side that drives an atomic slot migration.

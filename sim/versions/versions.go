@@ -20,6 +20,16 @@ const (
 	secretBytes  = 48 // the cluster's internal secret
 )
 
+// slotDictBytes is the fixed size of a slot's own hash table in dict.c.
+const slotDictBytes = 110
+
+// redis72Memory was measured on 7.2.11. Most set members need no entry (redis#11595).
+var redis72Memory = MemoryOverhead{Key: 56, TTL: 32, InCluster: 16, Stream: 136,
+	FineClasses: true, PacksListsAndSets: true,
+	Hash: TableOverhead{Header: 56, Entry: 40, Bucket: 8},
+	Set:  TableOverhead{Header: 56, Entry: 7, Bucket: 8},
+	ZSet: TableOverhead{Header: 744, Entry: 69, Bucket: 8}}
+
 // A version is a release line, defined by its changes to the behavior of the previous entry in
 // the table.
 type version struct {
@@ -43,7 +53,10 @@ var table = []version{
 				ConnectsInReplicationCron: true, ReplicatesRelativeTTL: true,
 				// Memory use was measured on 7.0.15, except for the slot-to-keys radix tree,
 				// measured on 6.2.6.
-				Memory:          MemoryOverhead{Key: 72, TTL: 40, InCluster: 40, Hash: 65, Set: 63, ZSet: 117},
+				Memory: MemoryOverhead{Key: 72, TTL: 40, InCluster: 40, Stream: 144,
+					Hash: TableOverhead{Header: 64, Entry: 48, Bucket: 8},
+					Set:  TableOverhead{Header: 64, Entry: 32, Bucket: 8},
+					ZSet: TableOverhead{Header: 752, Entry: 85, Bucket: 8}},
 				AcceptsPerCycle: 1000, EvictsWithoutTimeLimit: true, PausesReads: true, ExpiresPaused: true,
 				ScriptsIgnoreMinReplicas: true, GetAckBeforeUnblocking: true}
 		}},
@@ -82,12 +95,12 @@ var table = []version{
 	{"redis-7.2", "7.2.6", "shard IDs in pings; CLUSTER FORGET propagates", func(r *Behavior) {
 		r.LimitsLinkWrites, r.ReprocessesBlockedCommands = true, true
 		r.ReplicatesDroppedKeys, r.FormatsScoresFast = true, true
-		r.Memory.Set = 29 // set entries have no value field (redis#11595); measured on 7.2.11 and 7.4.7
+		r.Memory = redis72Memory
 		r.PropagatesForget, r.SolePrimaryEscalatesPFAIL, r.ExtensionBytes = true, true, shardIDBytes
 	}},
 	{"redis-7.4", "7.4.1", "slots stay assigned during a failover; one hash table per slot", func(r *Behavior) {
 		r.SkipsReceiver, r.SlotsFollowRole, r.NewPrimaryGetsSlots, r.PerSlotHashTables = true, true, true, true
-		r.AcceptsPerCycle, r.Memory.InCluster = 10, 8
+		r.AcceptsPerCycle, r.Memory.InCluster, r.Memory.Slot = 10, 0, slotDictBytes
 		r.FlushBlocksOnlyCaller = true // observed on an 8.8.0 primary and its replica
 	}},
 	{"redis-8", "commit 14dd59ab of April 2025, near 8.0.0", "each I/O thread owns its connections; " +
@@ -99,8 +112,9 @@ var table = []version{
 	{"redis-8.2", "8.2.0, based on its release notes", "keys are embedded in their value objects; CLUSTER SLOT-STATS",
 		func(r *Behavior) {
 			r.SlotStats = true
-			r.PrefetchesAcrossClients = true                           // redis#14017
-			r.Memory.Key, r.Memory.TTL, r.Memory.InCluster = 37, 24, 6 // redis#13806; measured on 8.6.2 and 8.8.0
+			r.PrefetchesAcrossClients = true    // redis#14017
+			r.Memory.Key, r.Memory.TTL = 38, 24 // redis#13806; measured on 8.6.2 and 8.8.0
+			r.Memory.EmbedLimit, r.Memory.EmbedHeader = 64, 23
 		}},
 	{"redis-8.4", "commit d25e582a of November 2025, near 8.4.0", "atomic slot migration, driven by the target",
 		func(r *Behavior) {
@@ -111,11 +125,14 @@ var table = []version{
 		"a promoted replica saves nodes.conf before announcing itself",
 		func(r *Behavior) {
 			r.LateBroadcast = true
-			r.Memory.Hash, r.Memory.ZSet = 29, 68 // measured on 8.6.2
+			// Measured on 8.6.2.
+			r.Memory.Stream = 224
+			r.Memory.Hash.Entry, r.Memory.Hash.Inline = 7, 11
+			r.Memory.ZSet.Entry, r.Memory.ZSet.Inline = 7, 40
 		}},
 	{"redis-8.8", "8.8.0 for memory use and MGET, otherwise the same as 8.6", "no per-slot key size histograms",
 		func(r *Behavior) {
-			r.Memory.Slot = 0
+			r.Memory.Slot = slotDictBytes
 			r.MGETPrefetches = true
 		}},
 	{"valkey-8.0", "8.0.1", "only voting primaries report failures; rank ties broken by node ID; " +
@@ -133,7 +150,8 @@ var table = []version{
 		r.DropsForeignKeys, r.SavesConfigOnShutdown = true, true
 		r.OpenSlotsReplicate, r.Atomic, r.SnapshotChannel = true, NotAtomic, false
 		r.Backlog, r.LazyFlush, r.FlushBlocksOnlyCaller, r.SlotStats = 10*mib, true, false, true
-		r.Memory = MemoryOverhead{Key: 64, TTL: 40, InCluster: 8, Hash: 65, Set: 29, ZSet: 117}
+		r.Memory = redis72Memory
+		r.Memory.Key, r.Memory.InCluster, r.Memory.Slot = 48, 0, slotDictBytes // An entry embeds its key; not measured.
 	}},
 	{"valkey-8.1", "8.1.7", "staggered elections across shards; faster escalation to FAIL", func(r *Behavior) {
 		r.MeetRepair, r.AnyNodeWithdrawsReport, r.PrimariesEscalatePFAIL = true, true, true
@@ -142,7 +160,11 @@ var table = []version{
 		r.NoVotesAtStartup = true // observed on 9.1.0
 		r.CompactTables = true
 		// Measured on 9.0.3 and 9.1.
-		r.Memory = MemoryOverhead{Key: 33, TTL: 24, InCluster: 5, Hash: 22, Set: 22, ZSet: 68}
+		r.Memory = MemoryOverhead{Key: 41, TTL: 24, Slot: 140, Stream: 144,
+			FineClasses: true, EmbedLimit: 64, EmbedHeader: 23, PacksListsAndSets: true,
+			Hash: TableOverhead{Header: 120, Entry: 15, Inline: 11},
+			Set:  TableOverhead{Header: 120, Entry: 15},
+			ZSet: TableOverhead{Header: 770, Entry: 60}}
 	}},
 	{"valkey-9", "9.0.4", "election delay scales with the node timeout; atomic slot migration", func(r *Behavior) {
 		r.ReconnectBudget, r.DelayScalesWithTimeout, r.ImmediateElection = true, true, true
@@ -154,7 +176,11 @@ var table = []version{
 		r.RedirectsBlockedClients, r.VerifiesKeysOnPromotion = true, true // observed on 9.1.0
 	}},
 	{"valkey-9.1", "9.1.0", "the best replica skips the election delay",
-		func(r *Behavior) { r.BestReplicaWithoutDelay = true }},
+		func(r *Behavior) {
+			r.BestReplicaWithoutDelay = true
+			r.Memory.EmbedLimit, r.Memory.EmbedHeader = 128, 15
+			r.Memory.ZSet.Entry, r.Memory.ZSet.Inline = 15, 40
+		}},
 	{"valkey-9.2", "9.2.0, based on the pull requests that changed elections (valkey#3833, #4654)",
 		"replicas are notified of refused votes",
 		func(r *Behavior) { r.Nacks = true }},
