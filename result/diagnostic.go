@@ -170,7 +170,7 @@ const (
 	LinkRef      RefKind = "link"      // the rest of the full syncs that can fill the link of the named primary
 	FullRef      RefKind = "full"      // the evictions once the named node is full
 	ErrorsRef    RefKind = "errors"    // the error rate of the named workload, which the others dilute
-	FlushRef     RefKind = "flush"     // the keys that the named event deletes
+	FlushRef     RefKind = "flush"     // the keys that the named event deletes; only in results of 1.0
 	ReplayRef    RefKind = "replay"    // the rest of the named workload's recording
 	CrossSlotRef RefKind = "crossslot" // the other keys of the named workload's commands, without a hash tag
 	LoadingRef   RefKind = "loading"   // the reads from the named replica until it has synced

@@ -738,8 +738,9 @@ var (
 	KeysWiped = define(Info{
 		Name: "keys.wiped", Label: "wiped keys",
 		Topic: AboutKeys, Span: WholeRun,
-		Description: "keys whose purpose requires that they are kept, but that their shard came back without or a " +
-			"repair left behind, even if they were written again; excludes the last writes before a failover",
+		Description: "keys whose purpose requires that they are kept, but that FLUSHALL deleted, their shard came " +
+			"back without or a repair left behind, even if they were written again; " +
+			"excludes the last writes before a failover",
 	})
 	KeysWithoutExpiry = define(Info{
 		Name: "keys.without_expiry", Label: "keys that should have a TTL but were left without one",

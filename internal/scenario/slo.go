@@ -136,7 +136,7 @@ func defaultSLO(s *Settings, strategy string) (all []threshold.Threshold) {
 	})
 	mustKeepWrites := !hasOutage || risksData
 	mayWipe := slices.ContainsFunc(s.Events, func(e fault.Event) bool {
-		return (e.Restarts() || e.Do.Has(fault.AssignsSlots)) && !e.When.Never()
+		return (e.Restarts() || e.Do.Has(fault.AssignsSlots) || e.Do.Has(fault.DeletesKeys)) && !e.When.Never()
 	})
 	crashesClient := slices.ContainsFunc(s.Events, func(e fault.Event) bool {
 		return e.Do == fault.DoCrashClient && !e.When.Never()

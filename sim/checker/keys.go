@@ -107,7 +107,7 @@ func (c *Checker) locate(p *KeyPlacement, holders []int, slot slots.Slot, rank i
 		keys := int(math.Round(p.weight)) - p.Missing
 		p.Missing += keys
 		p.Losses[loss] += keys
-		if loss == keyspace.Dropped && db.WasErased(key) {
+		if loss == keyspace.Dropped && db.WasErased(key) && !c.Index.WasFlushed(key) {
 			p.maybeStale += keys
 		}
 	}

@@ -3,6 +3,8 @@ package keyspace
 import (
 	"time"
 
+	"hotslot/sim"
+	"hotslot/sim/slots"
 	"hotslot/sim/wire"
 )
 
@@ -37,9 +39,14 @@ func (db *DB) FlushCost() (keys int64, cost time.Duration) {
 }
 
 // Flush deletes all keys (emptyData). Memory is released only if primary is set, because
-// replicas share their primary's accounting.
-func (db *DB) Flush(primary bool) {
+// replicas share their primary's accounting. The keys that have not expired count as erased; see [DB.WasErased].
+func (db *DB) Flush(at sim.Time, primary bool) {
+	live := newKeySet(db.Index, slots.None)
 	db.eachKey(func(key wire.Key) {
+		if db.exists(at, wire.KeyRef{Key: key, Slot: db.SlotOf(key)}) {
+			live.put(db.Index, key, true)
+			db.Index.flushed.Put(key, true)
+		}
 		if primary {
 			db.deleteFor(key, wire.KeyFlushed)
 		} else {
@@ -53,6 +60,11 @@ func (db *DB) Flush(primary bool) {
 			db.SetListSize(key, ListSize{})
 		}
 	})
+	live.erased = db.keys.erased
+	db.keys.erased = &live
 	db.SetUnsimulated(Amount{})
 	db.ResetTable()
 }
+
+// WasFlushed reports whether [DB.Flush] has erased key on any node.
+func (x *Index) WasFlushed(key wire.Key) bool { return x.flushed.Has(key) }

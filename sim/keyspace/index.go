@@ -25,6 +25,7 @@ type Index struct {
 	gone                sim.Bitset[wire.Key] // see Gone
 	changed             sim.Bitset[wire.Key] // keys that are absent or were ever added to or removed from any KeySet
 	erased              sim.Bitset[wire.Key] // see DB.HandOver
+	flushed             sim.Bitset[wire.Key] // see DB.Flush
 	abandoned           sim.Bitset[wire.Key] // see DB.Adopt
 	slotsWithAbsentKeys []slots.Slot         // slots in which some keys do not exist initially
 	removals            []wire.MissCause     // see WhyGone; nil if no key was removed

@@ -89,8 +89,8 @@ func (db *DB) Erase() {
 	db.ResetTable()
 }
 
-// WasErased reports whether [DB.Erase] has removed key from the node's data, even if it has been written again. That
-// history belongs to the data, so a full resync replaces it with the primary's. See also [DB.HandOver].
+// WasErased reports whether [DB.Erase] or [DB.Flush] has removed key from the node's data, even if it has been written
+// again. That history belongs to the data, so a full resync replaces it with the primary's. See also [DB.HandOver].
 func (db *DB) WasErased(key wire.Key) bool {
 	for had := db.keys.erased; had != nil; had = had.erased {
 		if had.has(db.Index, db.SlotOf(key), key) {

@@ -47,7 +47,7 @@ func (n *Node) flush(at sim.Time, e replication.Effect) sim.Time {
 		e.FlushMode == wire.FlushDefault && db.keys.Lazy(db.keys.Memory.LazyFlush) ||
 		n.env.Behavior.FlushBlocksOnlyCaller
 	keys, work := db.flushCost()
-	db.keys.Flush(db.repl.Primary)
+	db.keys.Flush(at, db.repl.Primary)
 	db.otherBytes = 0
 	db.dirty += keys
 	db.tracker.invalidateAll()

@@ -123,8 +123,8 @@ func (r *Run) AbandonedKeys() (keys float64) {
 	return keys
 }
 
-// WipedKeys returns the value of the metric keys.wiped.
-func (r *Run) WipedKeys() float64 { return r.keys.wiped() }
+// WipedKeys returns the value of the metric keys.wiped, and how many of those keys FLUSHALL has deleted.
+func (r *Run) WipedKeys() (keys, flushed float64) { return r.keys.wiped() }
 
 // KeysLostBy returns the number of [Run.MissingKeys] that have one of the given causes.
 func (r *Run) KeysLostBy(causes ...keyspace.LossCause) (n float64) {

@@ -154,21 +154,25 @@ func (ks *keyStats) missing(reason string) float64 {
 	return float64(ks.locations().Missing)
 }
 
-// wiped returns the number of wiped keys that must be kept, at the full size of any sampled key space.
-func (ks *keyStats) wiped() (keys float64) {
+// wiped returns the number of wiped keys that must be kept, at the full size of any sampled key space, and how many
+// of them FLUSHALL has deleted.
+func (ks *keyStats) wiped() (keys, flushed float64) {
 	for _, set := range ks.cl.Config.KeySets {
 		for key := set.First; set.MustBeKept && key < set.End; key++ {
 			if ks.isWiped(key) || ks.cl.Index.WasAbandoned(key) {
 				keys += ks.cl.Keys.WeightOf(key)
+				if ks.cl.Index.WasFlushed(key) {
+					flushed += ks.cl.Keys.WeightOf(key)
+				}
 			}
 		}
 	}
-	return math.Round(keys)
+	return math.Round(keys), math.Round(flushed)
 }
 
-// isWiped reports whether a restart has erased key from the data that the cluster ends up serving, or whether its slot
-// is served by a node that never had it. That leaves out the last writes, which any failover loses. A copy on a replica
-// lasts only until the next resync.
+// isWiped reports whether a restart or FLUSHALL has erased key from the data that the cluster ends up serving, or
+// whether its slot is served by a node that never had it. That leaves out the last writes, which any failover loses.
+// A copy on a replica lasts only until the next resync.
 func (ks *keyStats) isWiped(key wire.Key) bool {
 	slot := ks.cl.Keys.Slots[key]
 	owner := ks.owners.final[slot]

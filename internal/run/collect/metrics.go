@@ -436,8 +436,11 @@ var evaluations = map[metric.ID]evaluation{
 		return float64(q.keys.locations().Duplicated)
 	}},
 	metric.KeysStranded: {value: func(q *query) float64 { return float64(q.keys.locations().Stranded) }},
-	metric.KeysWiped:    {value: func(q *query) float64 { return q.keys.wiped() }},
-	metric.KeysMissing:  {value: func(q *query) float64 { return q.keys.missing(q.Selector["reason"]) }},
+	metric.KeysWiped: {value: func(q *query) float64 {
+		keys, _ := q.keys.wiped()
+		return keys
+	}},
+	metric.KeysMissing: {value: func(q *query) float64 { return q.keys.missing(q.Selector["reason"]) }},
 	metric.KeysWithoutExpiry: {value: func(q *query) float64 {
 		return float64(q.cl.Client.KeysWithoutTTL())
 	}},

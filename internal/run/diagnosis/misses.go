@@ -19,7 +19,8 @@ var missMetrics = []metric.ID{metric.Misses, metric.HitRate}
 var (
 	_ = define(Rule{Name: rule.MissingKeys, Title: "missing keys", Area: result.Clients,
 		Indicator: metric.HitRate,
-		Doc:       "at least 20% of reads are for keys that do not exist, or more than an SLO allows"},
+		Doc: "at least 20% of reads are for keys that do not exist, or more than an SLO allows; " +
+			"or FLUSHALL deletes keys that must be kept"},
 		detectMissingKeys)
 
 	_ = define(Rule{Name: rule.ReplicaMisses, Title: "misses on replicas", Area: result.Clients,
@@ -87,6 +88,7 @@ func (p *pass) reportMisses(why wire.MissCause, format string) *finding {
 }
 
 func detectMissingKeys(p *pass) {
+	p.reportFlushedKeys()
 	absent, expired := "have not been written yet", "have expired"
 	if slices.ContainsFunc(p.Workloads(), func(w collect.Workload) bool { return !w.Spec.TTL.IsZero() }) {
 		absent = "have expired before the run began, or were never written"
@@ -112,12 +114,33 @@ func detectMissingKeys(p *pass) {
 			continue
 		}
 		f.Strains, f.symptomOf = []resource.Kind{kind.strains}, kind.symptomOf
-		for _, e := range p.cl.Config.Events {
-			if kind.why == wire.KeyFlushed && e.Do == fault.DoFlushAll && !e.IsRepeat && !e.When.Never() {
-				f.Subjects = append(f.Subjects, eventRef(e.Name))
-			}
+		if kind.why == wire.KeyFlushed {
+			f.Subjects = p.flushEvents()
 		}
 	}
+}
+
+// reportFlushedKeys reports the keys that FLUSHALL deletes although their purpose needs them.
+func (p *pass) reportFlushedKeys() {
+	events := p.flushEvents()
+	if events == nil {
+		return
+	}
+	if keys, flushed := p.WipedKeys(); flushed > 0 {
+		f := p.report(result.DataLoss, events, "FLUSHALL deletes %s that must be kept", count("keys", flushed, "key"))
+		f.Strains = []resource.Kind{resource.Durability}
+		f.accountsFor(p, flushed/keys, metric.KeysWiped)
+	}
+}
+
+// flushEvents returns the events that send FLUSHALL.
+func (p *pass) flushEvents() (events []result.Ref) {
+	for _, e := range p.cl.Config.Events {
+		if e.Do == fault.DoFlushAll && !e.IsRepeat && !e.When.Never() {
+			events = append(events, eventRef(e.Name))
+		}
+	}
+	return events
 }
 
 func detectReplicaMisses(p *pass) {

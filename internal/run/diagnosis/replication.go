@@ -178,7 +178,7 @@ func detectEmptyRestart(p *pass) {
 		case e.Kind == wire.EventBecamePrimary && e.About != slots.None:
 			primary[e.About], primary[i] = false, true
 		case e.Kind == wire.EventRestart && !keptData && !isFirstStart && primary[i] &&
-			(p.MissingKeys() > 0 || p.cl.History.LostWrites > 0 || p.WipedKeys() > 0):
+			(p.MissingKeys() > 0 || p.cl.History.LostWrites > 0 || p.wipedWithoutFlush() > 0):
 			replicated := slices.ContainsFunc(p.cl.Nodes, func(n *node.Node) bool {
 				return n != p.cl.Nodes[i] && n.PrimaryOf() == e.Node
 			})
@@ -194,11 +194,17 @@ func detectEmptyRestart(p *pass) {
 			if event != nil {
 				f.Subjects = append(f.Subjects, eventRef(event.Name))
 			}
-			f.accountsFor(p, 1, metric.KeysWiped)
+			f.accountsFor(p, p.wipedWithoutFlush(), metric.KeysWiped)
 			f.losesWrites(p, keyspace.Replaced, keyspace.Erased).Weight = 1 / float64(p.cl.Shape.Primaries)
 			return
 		}
 	}
+}
+
+// wipedWithoutFlush returns the share of the wiped keys that FLUSHALL has not deleted.
+func (p *pass) wipedWithoutFlush() float64 {
+	keys, flushed := p.WipedKeys()
+	return fraction(keys-flushed, keys)
 }
 
 func detectReplicaWait(p *pass) {

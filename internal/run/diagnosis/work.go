@@ -620,7 +620,7 @@ func (p *pass) reportAbandonedKeys() {
 	}
 	if keys := p.AbandonedKeys(); keys > 0 {
 		p.report(result.DataLoss, events, "slots are assigned to nodes that lack their data, which abandons %s",
-			count("keys", keys, "key")).accountsFor(p, 1, metric.KeysWiped)
+			count("keys", keys, "key")).accountsFor(p, p.wipedWithoutFlush(), metric.KeysWiped)
 	}
 }
 

@@ -47,9 +47,6 @@ func (p *runSpec) cautions(m *collect.Run, out *result.Strategy, objectives []re
 				add(result.FullRef, n.ID)
 			}
 		}
-		if c.Caps(metric.LostWrites, metric.KeysWiped) {
-			add(result.FlushRef, flushes(out)...)
-		}
 		for i := range s.Workloads {
 			for _, kind := range p.workloadCautions(m, i, c) {
 				add(kind, s.Workloads[i].Name)
@@ -110,16 +107,6 @@ func (p *runSpec) workloadCautions(m *collect.Run, i int, c result.Condition) (k
 		kinds = append(kinds, result.ScanRef)
 	}
 	return kinds
-}
-
-// flushes returns the names of the events that have deleted keys in s.
-func flushes(s *result.Strategy) (names []string) {
-	for _, e := range s.Accounting.Events {
-		if e.Trigger.DeletesKeys {
-			names = append(names, e.Event)
-		}
-	}
-	return names
 }
 
 // needsToKeepUp reports whether c rules out an overload.
