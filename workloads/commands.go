@@ -1,7 +1,6 @@
 package workloads
 
 import (
-	"cmp"
 	"errors"
 	"fmt"
 	"maps"
@@ -131,9 +130,7 @@ func (s *Spec) payload(c wire.Command, count, valueBytes uint32) uint32 {
 	switch {
 	case c.ReadsAll():
 		return uint32(s.StoredBytes())
-	case c == wire.EXEC:
-		return s.transactionBytes()
-	case !c.TakesCount() || c.Complexity() == wire.Trimming || !c.SendsValues() && !c.ReturnsValues():
+	case !c.TakesCount() || c.Trims() || !c.SendsValues() && !c.ReturnsValues() && !c.NamesMembers():
 		return valueBytes
 	}
 	n := uint64(c.Count(count))
@@ -141,20 +138,6 @@ func (s *Spec) payload(c wire.Command, count, valueBytes uint32) uint32 {
 		n = min(n, uint64(max(1, s.Elements)))
 	}
 	return uint32(min(n*uint64(valueBytes), math.MaxUint32))
-}
-
-// transactionBytes returns the size of the commands between MULTI and EXEC, per key.
-func (s *Spec) transactionBytes() uint32 {
-	var sum int64
-	for _, call := range s.Described().Calls {
-		m := wire.Message{Command: call.Command, Keys: 1, Arg: call.Count, Size: int64(call.ValueBytes)}
-		if call.Once {
-			sum += m.RequestBytes() / int64(s.BatchSize())
-		} else {
-			sum += m.RequestBytes()
-		}
-	}
-	return uint32(min(cmp.Or(sum, s.ValueSize), math.MaxUint32))
 }
 
 // checkArity checks that the command of a batch or a burst can take the number of keys in the given setting.

@@ -1,6 +1,8 @@
 package workloads
 
 import (
+	"math"
+
 	"hotslot/sim"
 	"hotslot/sim/wire"
 )
@@ -30,6 +32,7 @@ type sourceBase struct {
 	keys       *Keys
 	valueBytes uint32
 	spec       *Spec
+	calls      []wire.Call // of the spec's script
 }
 
 // stream returns this load's random stream with the given name.
@@ -43,6 +46,7 @@ func (o *sourceBase) initOp(op *wire.Op, n uint64, command wire.Command, keys in
 	op.Key = 0
 	op.Slot = 0
 	op.Pages = 0
+	op.Length, op.ExtraBytes = 0, 0
 	op.ValueBytes, op.Count, op.TTL = o.valueBytes, 0, 0
 	op.WithScores = o.spec.WithScores
 	if command.Complexity() == wire.Constant {
@@ -54,6 +58,9 @@ func (o *sourceBase) initOp(op *wire.Op, n uint64, command wire.Command, keys in
 		op.Count = o.spec.CountOf(command)
 	}
 	op.ValueBytes = o.spec.payload(command, op.Count, o.valueBytes)
+	if command.Complexity() == wire.Scripted && len(o.calls) > 0 {
+		op.ValueBytes = uint32(min(command.ScriptBytes(o.calls, o.spec.BatchSize(), o.keys.NameBytes), math.MaxUint32))
+	}
 }
 
 // keyRef returns the key ID and slot for a key index.

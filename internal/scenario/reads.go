@@ -31,7 +31,7 @@ func (w *Workload) ReadShare() float64 {
 	case workloads.KindRecorded:
 		return 1 // unknown, so any of them might
 	}
-	return w.ShareOf(func(c wire.Command) bool { return !c.Writes() && !c.Publishes() && !c.Blocks() })
+	return w.ShareOf(func(c wire.Command) bool { return !c.NeedsPrimary() && !c.Publishes() && !c.Blocks() })
 }
 
 // ShareOf returns the share of w's operations whose command satisfies f.

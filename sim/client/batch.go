@@ -74,7 +74,8 @@ func (k call) split() {
 		chunk = 1
 	}
 	switch {
-	case keys == 1 || policy.Split == SplitNone && k.op.Command.IsMultiKey():
+	case keys == 1 || policy.Split == SplitNone && k.op.Command.IsMultiKey(),
+		policy.KeepsAtomic && !k.op.Command.IsSplittable():
 		k.addPart(0, keys)
 	case policy.ChunkFirst && chunk > 0:
 		for first := 0; first < keys; first += chunk {

@@ -329,5 +329,8 @@ type Batching struct {
 	Split      Split
 	ChunkSize  int  // maximum number of keys per command, or 0 for no limit
 	ChunkFirst bool // divide the keys into chunks before grouping them by slot
-	ThenExpire bool // after all of an operation's writes succeed, send EXPIRE for each key
+	// KeepsAtomic sends all keys of a command together unless it [wire.Command.IsSplittable], as libraries do. Without
+	// it, the application itself divides any operation, as it does for the shards of a key.
+	KeepsAtomic bool
+	ThenExpire  bool // after all of an operation's writes succeed, send EXPIRE for each key
 }

@@ -86,7 +86,7 @@ func (c *Client) isUnknownNode(k call, node slots.Owner) bool {
 		return false
 	}
 	m := &c.router.maps[k.op.process]
-	if primary := m.primaryOf[node]; primary != slots.None && !c.router.primaryOnly && !k.op.Command.Writes() {
+	if primary := m.primaryOf[node]; primary != slots.None && !c.router.primaryOnly && !k.op.Command.NeedsPrimary() {
 		return !m.hasSlots[node] && !m.hasSlots[primary]
 	}
 	return !m.hasSlots[node]

@@ -50,10 +50,12 @@ func (c *Client) RelayFor(r Relay, apps *Client, batching func(workload int) Bat
 // Serve forwards a relay's request to the cluster from the given process.
 func (c *Client) Serve(now sim.Time, ref sim.Ref, process int) {
 	m := c.sched.At(ref)
-	c.start(now, &operation{gen: c.generators[m.ID.Workload()], request: request{
+	gen := c.generators[m.ID.Workload()]
+	c.start(now, &operation{gen: gen, request: request{
 		// This ID gives the forwarded command the random draws it would have had without a proxy.
 		Op: wire.Op{ID: wire.OpID(m.DrawIndex() >> 2), Command: m.Command, Kind: m.Command.Kind(),
-			Keys: m.Keys, Key: m.Key, Slot: m.Slot, ValueBytes: uint32(m.Size), Count: m.Arg, TTL: m.TTL},
+			Keys: m.Keys, Key: m.Key, Slot: m.Slot, ValueBytes: uint32(m.Size), Count: m.Arg, TTL: m.TTL,
+			Length: m.Length(), ExtraBytes: m.KeyLenDelta - gen.KeyLenDelta},
 		process: uint16(process), relayedRequest: ref,
 		flags: m.Flags & (wire.FlagLock | wire.FlagRefill | wire.FlagCached | wire.FlagWithScores),
 	}})

@@ -61,7 +61,7 @@ func newRetryPolicy(cfg *Config, seed uint64) retryPolicy {
 
 // mayRetry reports whether part p of op may be retried after the given error.
 func (r *retryPolicy) mayRetry(op *request, p *part, err wire.Status) bool {
-	return r.retryable[err] && r.hasRetriesLeft(p) && !(r.cfg.RetryReadsOnly && op.Command.Writes())
+	return r.retryable[err] && r.hasRetriesLeft(p) && !(r.cfg.RetryReadsOnly && op.Command.NeedsPrimary())
 }
 
 func (r *retryPolicy) hasRetriesLeft(p *part) bool {

@@ -66,7 +66,7 @@ func (r *router) target(m *slotMap, op *operation, slot slots.Slot, retries uint
 	switch {
 	case owner == slots.None:
 		return r.seedNodes[sim.Below(r.draws.fallback.At(uint64(op.ID)<<8^uint64(retries)), len(r.seedNodes))], false
-	case r.primaryOnly || op.Command.Writes() || !r.policy(op).UsesReplicas():
+	case r.primaryOnly || op.Command.NeedsPrimary() || !r.policy(op).UsesReplicas():
 		return sim.ActorID(owner), false
 	case r.policy(op).probesLatency() || r.policy(op).Zonal():
 		return r.byRank(m, op, owner, retries)

@@ -86,7 +86,7 @@ func (c *Client) route(k call, p *part) {
 		slotMap = &k.batch().slotMap
 	}
 	p.node, p.toReplica = c.router.target(slotMap, op, k.firstKey(p).Slot, p.retries)
-	if c.links.reconnects && c.router.policy(op).UsesReplicas() && !op.Command.Writes() {
+	if c.links.reconnects && c.router.policy(op).UsesReplicas() && !op.Command.NeedsPrimary() {
 		c.avoidDisconnected(slotMap, op.process, k.firstKey(p).Slot, p)
 	}
 	if c.links.detours && (p.retries > 0 || c.links.down(op.process, p.node) != nil) {
@@ -143,7 +143,8 @@ func (c *Client) encode(k call, index uint16, ref sim.Ref, m *wire.Message) {
 	m.Key = key.Key
 	m.Slot = key.Slot
 	m.Keys = p.endKey - p.firstKey
-	m.KeyLenDelta = gen.KeyLenDelta
+	m.KeyLenDelta = gen.KeyLenDelta + op.ExtraBytes
+	m.SetLength(op.Length)
 	m.Process, m.Handle, m.Part, m.Hops, m.Next = op.process, k.id, index, p.hops, ref
 	if op.WithScores {
 		m.Flags |= wire.FlagWithScores

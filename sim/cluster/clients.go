@@ -36,8 +36,9 @@ func (cl *Cluster) addClients() {
 	for _, d := range cl.Config.Workloads {
 		if cl.Config.hasProxy() {
 			b := d.Batch
-			splits[d.Number] = client.Batching{Split: b.Split, ChunkSize: b.ChunkSize, ChunkFirst: b.ChunkFirst}
-			d.Batch = client.Batching{Split: client.SplitNone, ThenExpire: b.ThenExpire}
+			d.Batch = client.Batching{Split: client.SplitNone, KeepsAtomic: b.KeepsAtomic, ThenExpire: b.ThenExpire}
+			b.ThenExpire = false
+			splits[d.Number] = b
 		}
 		if cl.Config.Keys.Count >= minKeysToPreload {
 			d.Preload = cl.keyPreloader()

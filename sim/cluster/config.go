@@ -90,7 +90,7 @@ type Config struct {
 // cloneListSizes copies the list sizes, which the run modifies, so that the caller's data
 // set stays intact. Lists that do not exist yet start with no elements.
 func (c *Config) cloneListSizes() {
-	if c.Keys.Growing == nil && !slices.Contains(c.Keys.Types, keyspace.List) &&
+	if c.Keys.Growing == nil && c.Keys.GrowingStrings == nil && !slices.Contains(c.Keys.Types, keyspace.List) &&
 		!slices.Contains(c.Keys.Types, keyspace.Stream) {
 		return
 	}

@@ -81,7 +81,7 @@ type Collection struct {
 // CollectionAt returns the collection at key, which is empty if the key is missing. It
 // returns false if the key's value is a string.
 func (db *DB) CollectionAt(key wire.Key) (Collection, bool) {
-	if db.Elements == nil || db.Elements[key] == 0 && !db.Resizes(key) {
+	if db.Elements == nil || db.Elements[key] == 0 && !db.resizesCollection(key) {
 		return Collection{}, false
 	}
 	if n := db.elementsOf(key); n > 0 {

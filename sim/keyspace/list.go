@@ -9,14 +9,15 @@ import (
 	"hotslot/sim/wire"
 )
 
-// This file tracks the collections that grow and shrink (see [Dataset.Resizes]). Most of them
+// This file tracks the values that grow and shrink (see [Dataset.Resizes]). Most of them
 // are lists, so the names below call them all lists.
 
 // listTotals holds statistics for all lists in a run.
 type listTotals struct {
 	elements int64
-	longest  uint32    // greatest length that any list has reached
-	initial  ListSizes // original sizes of the lists that have changed
+	longest  uint32             // greatest length that any list has reached
+	initial  ListSizes          // original sizes of the lists that have changed
+	capacity map[wire.Key]int64 // see [Keys.capacityOf]
 }
 
 // A ListSize is the length of a list and the total size of its elements.
@@ -51,17 +52,22 @@ func (db *DB) RevertLists() {
 // IsList reports whether key holds a list.
 func (k *Keys) IsList(key wire.Key) bool { return k.Elements != nil && k.typeOf(key) == List }
 
-// Resizes reports whether commands change the length of the collection at key. This holds for lists
+// Resizes reports whether commands change the size of the value at key.
+func (d *Dataset) Resizes(key wire.Key) bool {
+	return d.resizesCollection(key) || d.GrowingStrings.Has(key)
+}
+
+// resizesCollection reports whether commands change the length of the collection at key. This holds for lists
 // and streams that are not in [Dataset.Steady]. In other collections, a write may equally well update
 // an existing member, so they keep their length unless [Dataset.Growing] says otherwise.
-func (d *Dataset) Resizes(key wire.Key) bool {
+func (d *Dataset) resizesCollection(key wire.Key) bool {
 	return d.Elements != nil && d.Types != nil && (d.Types[key].isSequence() || d.Growing != nil && d.Growing[key]) &&
 		(int(key) >= len(d.Steady) || !d.Steady[key])
 }
 
 // resizedBy reports whether command changes the length of the collection at key.
 func (db *DB) resizedBy(command wire.Command, key wire.Key) bool {
-	return db.Resizes(key) && command.ValueType() == db.typeOf(key).String()
+	return db.resizesCollection(key) && command.ValueType() == db.typeOf(key).String()
 }
 
 // exists reports whether k is present and has not expired.
@@ -70,14 +76,40 @@ func (db *DB) exists(at sim.Time, k wire.KeyRef) bool {
 	return found
 }
 
-// IsEmptyPop reports whether the command is a pop and none of its keys exist.
-// Such a command is not replicated.
-func (db *DB) IsEmptyPop(at sim.Time, command wire.Command, keys []wire.KeyRef) bool {
-	if command.Moves() {
+// FindsNothing reports whether the command can change only keys that exist, and none of them does. A collection that
+// keeps its size has an element for every pop.
+func (db *DB) FindsNothing(at sim.Time, command wire.Command, keys []wire.KeyRef) bool {
+	switch {
+	case command.Shrinks() && !db.resizedBy(command, keys[0].Key):
+		return false
+	case command.Moves() || command.Renames():
 		keys = keys[:1]
+	case command.Creates() || !command.Writes():
+		return false
 	}
-	return command.Shrinks() && db.resizedBy(command, keys[0].Key) &&
-		!slices.ContainsFunc(keys, func(k wire.KeyRef) bool { return db.exists(at, k) })
+	return !slices.ContainsFunc(keys, func(k wire.KeyRef) bool { return db.exists(at, k) })
+}
+
+// IsRedundant reports whether write m can change only the length of its collection, and has no need to.
+func (db *DB) IsRedundant(at sim.Time, m *wire.Message) bool {
+	c := m.Command
+	switch {
+	case !db.resizedBy(c, m.Key):
+		return false
+	case c.Trims():
+		return !c.Adds() && db.Elements[m.Key] <= c.Count(m.Arg)
+	case m.Length() == 0 || m.Length() != db.Elements[m.Key]:
+		return false
+	}
+	return (c.Removes() || db.typeOf(m.Key) == Set) && db.exists(at, wire.KeyRef{Key: m.Key, Slot: m.Slot})
+}
+
+// LengthOf returns the number of elements at key, or the length of its string. It is 0 if sizes are unknown.
+func (db *DB) LengthOf(key wire.Key) uint32 {
+	if c, isCollection := db.CollectionAt(key); isCollection || db.Values == nil {
+		return c.Elements
+	}
+	return db.Values[key]
 }
 
 // Resize adds, removes, moves or trims the elements of write m, which has the given keys.
@@ -85,6 +117,14 @@ func (db *DB) IsEmptyPop(at sim.Time, command wire.Command, keys []wire.KeyRef) 
 // delete the keys themselves.
 func (db *DB) Resize(at sim.Time, m *wire.Message, keys []wire.KeyRef) {
 	c, first := m.Command, keys[0]
+	for _, k := range keys {
+		if db.GrowingStrings.Has(k.Key) {
+			db.resizeString(at, m, k)
+		}
+	}
+	if c.Copies() && len(keys) > 1 {
+		db.copySize(first.Key, keys[1].Key)
+	}
 	if !db.resizedBy(c, first.Key) {
 		return
 	}
@@ -96,18 +136,34 @@ func (db *DB) Resize(at sim.Time, m *wire.Message, keys []wire.KeyRef) {
 		}
 	case c.Removes():
 		if i := slices.IndexFunc(keys, func(k wire.KeyRef) bool { return db.exists(at, k) }); i >= 0 {
-			db.remove(keys[i].Key, count)
+			db.remove(keys[i].Key, min(count, excess(db.Elements[keys[i].Key], m.Length())))
 		}
 	case !c.Creates() && !db.exists(at, first):
 	case c.Complexity() == wire.Trimming:
 		if c.Adds() {
 			db.add(at, first, 1, m.Size)
 		}
-		db.remove(first.Key, db.Elements[first.Key]-min(count, db.Elements[first.Key]))
+		db.remove(first.Key, excess(db.Elements[first.Key], count))
+	case m.Length() > 0:
+		n := min(count, m.Length())
+		if db.exists(at, first) {
+			n = min(n, excess(m.Length(), db.Elements[first.Key]))
+		}
+		db.add(at, first, n, m.Size*int64(n)/int64(count))
 	case c.Adds():
 		db.add(at, first, count, m.Size)
 	case !db.exists(at, first): // For example, ZINCRBY creates the first member.
 		db.add(at, first, 1, m.Size)
+	}
+}
+
+// excess returns by how much n exceeds limit, or 0.
+func excess(n, limit uint32) uint32 { return n - min(n, limit) }
+
+// copySize gives one key the size of another, if both can resize.
+func (db *DB) copySize(from, to wire.Key) {
+	if db.Resizes(from) && db.Resizes(to) {
+		db.resize(to, db.Elements[from], db.Values[from])
 	}
 }
 
@@ -158,7 +214,7 @@ func (db *DB) resize(key wire.Key, elements, bytes uint32) {
 
 // countLists computes the initial list statistics.
 func (k *Keys) countLists() *listTotals {
-	l := &listTotals{initial: ListSizes{}}
+	l := &listTotals{initial: ListSizes{}, capacity: map[wire.Key]int64{}}
 	for key, elements := range k.Elements {
 		if k.Resizes(wire.Key(key)) {
 			l.elements += int64(elements)

@@ -39,8 +39,9 @@ func TestLists(t *testing.T) {
 		commands := []wire.Command{wire.LPUSH, wire.LPUSH, wire.LPOP, wire.LPOP, wire.HGETALL, wire.DEL}
 		for i, c := range rapid.SliceOf(rapid.SampledFrom(commands)).Draw(t, "commands") {
 			at := sim.Time(i)
-			if nothing := db.IsEmptyPop(at, c, []wire.KeyRef{{}}); nothing != (c == wire.LPOP && length == 0) {
-				t.Fatalf("%v on %d elements: IsEmptyPop = %v", c, length, nothing)
+			needsKey := c == wire.LPOP || c == wire.DEL
+			if nothing := db.FindsNothing(at, c, []wire.KeyRef{{}}); nothing != (needsKey && length == 0) {
+				t.Fatalf("%v on %d elements: FindsNothing = %v", c, length, nothing)
 			} else if nothing || !c.Writes() {
 				continue
 			}

@@ -272,7 +272,7 @@ func (k *Keys) SizeOf(key wire.Key) int64 {
 	if k.Elements != nil {
 		kind, elements = k.typeOf(key), int64(k.Elements[key])
 	}
-	return k.EntryBytes(k.nameLength(key), kind, elements, int64(k.Values[key]))
+	return k.EntryBytes(k.nameLength(key), kind, elements, k.capacityOf(key))
 }
 
 // ttlBytes returns the memory used by key's initial TTL, or 0 if it has none.

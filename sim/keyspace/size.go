@@ -127,6 +127,11 @@ func (h *Overhead) isListpack(kind Type, elements, size int64) bool {
 	return kind == List && h.PacksListsAndSets && listpackBytes+elements*packedBytes(List, size) <= maxListNode
 }
 
+// IsCompact reports whether c is a single listpack.
+func (h *Overhead) IsCompact(c Collection) bool {
+	return h.isListpack(c.Type, int64(c.Elements), int64(c.Bytes/max(1, c.Elements)))
+}
+
 // Encoding returns the reply to OBJECT ENCODING for a key that exists and is not an integer.
 func (db *DB) Encoding(key wire.Key) string {
 	c, isCollection := db.CollectionAt(key)
@@ -135,7 +140,7 @@ func (db *DB) Encoding(key wire.Key) string {
 		return "embstr"
 	case !isCollection:
 		return "raw"
-	case db.isListpack(c.Type, int64(c.Elements), int64(c.Bytes/max(1, c.Elements))):
+	case db.IsCompact(c):
 		return "listpack"
 	}
 	return [numTypes]string{"hashtable", "quicklist", "hashtable", "skiplist", "stream"}[c.Type]

@@ -103,9 +103,7 @@ func (db *DB) Rename(at sim.Time, from, to wire.KeyRef) (old, renamed Change) {
 		x.Set(to.Key, x.At[from.Key])
 		x.Set(from.Key, 0)
 	}
-	if db.Resizes(from.Key) && db.Resizes(to.Key) {
-		db.resize(to.Key, db.Elements[from.Key], db.Values[from.Key])
-	}
+	db.copySize(from.Key, to.Key)
 	old = db.Delete(from.Key)
 	renamed = db.Put(to.Key, true)
 	db.Index.gone.Put(to.Key, false)

@@ -1,6 +1,7 @@
 package node
 
 import (
+	"cmp"
 	"iter"
 	"slices"
 	"time"
@@ -54,6 +55,7 @@ func (db *database) callMessage(m *wire.Message, call wire.Call, key wire.Key) (
 	*sub = *m
 	sub.Command = call.Command
 	sub.Arg = call.Count
+	sub.SetLength(0)
 	sub.Size = int64(call.ValueBytes)
 	sub.Key, sub.Keys = key, 1
 	sub.Flags &^= wire.FlagAsking
@@ -73,8 +75,6 @@ func (db *database) callCost(sub *wire.Message, onKey bool) time.Duration {
 func (db *database) modeledCallCost(sub *wire.Message, onKey bool) time.Duration {
 	class := sub.Command.Complexity()
 	switch {
-	case class == wire.Constant && onKey:
-		return db.baseCost(sub) + db.elementCost(sub)
 	case onKey:
 		return db.variableCost(sub) + db.elementCost(sub)
 	case class == wire.Constant || class == wire.Linear:
@@ -83,9 +83,9 @@ func (db *database) modeledCallCost(sub *wire.Message, onKey bool) time.Duration
 	return db.countedCost(sub, keyspace.Collection{}, false)
 }
 
-// scriptCost returns the mean cost of the script or transaction m.
+// scriptCost returns the mean cost of the script or transaction m, and sizes the reply to a transaction.
 func (db *database) scriptCost(m *wire.Message, script *wire.Script) time.Duration {
-	if script.Time > 0 {
+	if script.Time > 0 && m.Command.IsLua() {
 		return script.Time
 	}
 	costs := db.proc.env.Costs
@@ -101,10 +101,12 @@ func (db *database) scriptCost(m *wire.Message, script *wire.Script) time.Durati
 				arguments *= time.Duration(sub.Command.Count(sub.Arg))
 			}
 			cost = max(0, cost-costs.Parse-costs.Reply) + costs.ScriptCall + arguments*costs.ScriptArgument
+		} else {
+			m.AddReply(sub)
 		}
 		sum += cost
 	}
-	return sum
+	return cmp.Or(script.Time, sum)
 }
 
 // queuingCost returns the part of the cost of transaction m that a node pays as it reads the commands and
@@ -135,7 +137,8 @@ func (db *database) writeScript(at sim.Time, m *wire.Message, calls []wire.Call)
 	}
 	for sub, onKey := range db.expand(m, calls) {
 		sub.Flags |= wire.FlagRefill // The script is acknowledged or lost as a whole, not call by call.
-		if onKey && sub.Command.Writes() && !db.isEmptyPop(at, sub) {
+		isEmptyPop := sub.Command.Shrinks() && db.changesNothing(at, sub)
+		if onKey && sub.Command.Writes() && !isEmptyPop {
 			db.Apply(at, sub)
 		}
 	}

@@ -34,7 +34,7 @@ func (n *Node) processCommand(at sim.Time, c *readyConn, ref sim.Ref, m *wire.Me
 		n.proc.usage.RecordRejection(at, m.Status)
 		return n.proc.spend(at, serverstats.Commands, m.ExecTime)
 	}
-	if paused && m.Command.Writes() {
+	if paused && m.Command.NeedsPrimary() {
 		n.blocked.postpone(ref)
 		n.conns.block(c)
 		return at
@@ -89,9 +89,9 @@ func (n *Node) execute(at sim.Time, c *readyConn, ref sim.Ref, m *wire.Message) 
 	case m.Command.IsAdmin() && m.Command != wire.RESTORE || m.Command == wire.SYNCSLOTS:
 		return n.clusterCommand(at, c, ref, m)
 	case m.Command.Writes() && n.env.Queues.Has(m.Key):
-		return n.finishWrite(at, c, ref, m, n.env.Queues.Write(at, m, &n.db))
+		at = n.finishWrite(at, c, ref, m, n.env.Queues.Write(at, m, &n.db))
 	case m.Command.Writes():
-		return n.finishWrite(at, c, ref, m, n.db.Write(at, m))
+		at = n.finishWrite(at, c, ref, m, n.db.Write(at, m))
 	case m.MayBlock(): // XREAD
 		n.env.Queues.Deliver(at, m)
 	case m.Command.Publishes():
@@ -106,6 +106,9 @@ func (n *Node) execute(at sim.Time, c *readyConn, ref sim.Ref, m *wire.Message) 
 		if m.Flags&wire.FlagCached != 0 {
 			at = n.db.tracker.trackRead(at, m)
 		}
+	}
+	if m.Command.ReturnsLength() {
+		m.SetLength(n.db.keys.LengthOf(m.Key))
 	}
 	return at
 }
@@ -166,7 +169,7 @@ func (n *Node) commandCost(m *wire.Message) time.Duration {
 func (n *Node) dataCost(m *wire.Message) time.Duration {
 	var mean time.Duration
 	switch {
-	case m.Command.Complexity() == wire.Constant:
+	case m.Command.Complexity() == wire.Constant && (n.db.keys.Elements == nil || !m.Command.HasKeys()):
 		mean = n.db.baseCost(m)
 	case m.Command.HasKeys():
 		mean = n.db.variableCost(m)

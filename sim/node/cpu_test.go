@@ -103,8 +103,8 @@ func TestUsageCoversMeasurementWindow(t *testing.T) {
 	if u.Busy != (6+3+5)*time.Microsecond || u.Commands != 1 {
 		t.Errorf("Busy = %v, Commands = %d; want 14µs, 1", u.Busy, u.Commands)
 	}
-	if u.BytesIn != 2*40 || u.BytesOut != 7+40 || u.ResidenceTime != (11+3)*time.Microsecond {
-		t.Errorf("BytesIn = %d, BytesOut = %d, Stay = %v; want 80, 47, 14µs", u.BytesIn, u.BytesOut, u.ResidenceTime)
+	if u.BytesIn != 2*40 || u.BytesOut != 7+56 || u.ResidenceTime != (11+3)*time.Microsecond {
+		t.Errorf("BytesIn = %d, BytesOut = %d, Stay = %v; want 80, 63, 14µs", u.BytesIn, u.BytesOut, u.ResidenceTime)
 	}
 	if want := []time.Duration{10_000, 1000, 3000, 5000}; !slices.Equal(u.Series, want) {
 		t.Errorf("Series = %v, want %v", u.Series, want)
@@ -115,7 +115,7 @@ func TestUsageCoversMeasurementWindow(t *testing.T) {
 	want := serverstats.CallUsage{
 		Count:      1,
 		TotalKeys:  1,
-		ReplyBytes: 7 + 40,
+		ReplyBytes: 7 + 56,
 		Work:       6 * time.Microsecond,
 		Longest:    10 * time.Microsecond,
 		Keys:       1,

@@ -180,10 +180,11 @@ func (db *database) read(at sim.Time, m *wire.Message) {
 			m.CopyID = env.Observer.Copied(at, db.proc.id, k.Key, m.CopyID)
 		}
 	}
-	if m.Keys != 1 {
-		m.Size = m.Size * found / int64(m.Keys)
-	} else if found == 0 {
+	switch {
+	case m.Keys == 1 && found == 0:
 		m.Flags |= wire.FlagNil
+	case m.Command == wire.MGET || found == 0:
+		m.Size = m.Size * found / int64(m.Keys)
 	}
 }
 
@@ -232,14 +233,17 @@ func (db *database) Length(at sim.Time, k wire.KeyRef) (n int, found bool) {
 
 // Write executes write command m and propagates it. It reports whether the caller
 // should charge for feeding the replicas, which is not the case for RESTORE or for a
-// pop from an empty list.
+// command that changes nothing.
 func (db *database) Write(at sim.Time, m *wire.Message) bool {
 	if calls := db.Calls(m); len(calls) > 0 {
 		return db.writeScript(at, m, calls)
 	}
-	if db.isEmptyPop(at, m) {
+	if m.Command.LooksUp() {
+		db.lookupKeyRead(at, m.ID, wire.KeyRef{Key: m.Key, Slot: m.Slot}, false)
+	}
+	if db.changesNothing(at, m) {
 		m.Flags |= wire.FlagNil
-		db.proc.usage.RecordMiss(at, m.ID, wire.KeyDeleted)
+		db.skipWrite(at, m)
 		return false
 	}
 	if m.Command == wire.RESTORE {
@@ -251,9 +255,28 @@ func (db *database) Write(at sim.Time, m *wire.Message) bool {
 	return true
 }
 
-// isEmptyPop reports whether m is a pop and none of its keys exist.
-func (db *database) isEmptyPop(at sim.Time, m *wire.Message) bool {
-	return m.Command.Shrinks() && db.keys.IsEmptyPop(at, m.Command, db.proc.keysOf(m))
+// changesNothing reports whether write m leaves server.dirty as it is, so that Redis does not replicate it.
+func (db *database) changesNothing(at sim.Time, m *wire.Message) bool {
+	return m.Flags&wire.FlagLock == 0 &&
+		(db.keys.FindsNothing(at, m.Command, db.proc.keysOf(m)) || db.keys.IsRedundant(at, m))
+}
+
+// skipWrite accounts for write m, which changes nothing.
+func (db *database) skipWrite(at sim.Time, m *wire.Message) {
+	p := db.proc
+	if m.Command.Shrinks() {
+		if !db.keys.IsRedundant(at, m) {
+			p.usage.RecordNothingFound(at, m.ID)
+		}
+		return
+	}
+	for _, k := range p.keysOf(m) {
+		db.expireIfNeeded(at, k.Key)
+		p.env.KeyWrites[m.ID.Workload()]++
+		if m.Command.Deletes() {
+			p.env.Observer.Invalidated(at, k.Key)
+		}
+	}
 }
 
 // Apply makes the changes of write m, which is already in the replication stream.
@@ -270,7 +293,7 @@ func (db *database) Apply(at sim.Time, m *wire.Message) {
 func (db *database) writeKeys(at sim.Time, m *wire.Message) {
 	p := db.proc
 	keys := p.keysOf(m)
-	if m.Command == wire.RENAME && m.Keys > 1 {
+	if m.Command.Renames() && m.Keys > 1 {
 		db.rename(at, keys[0], keys[1])
 	}
 	for _, k := range keys {
@@ -365,7 +388,7 @@ func (db *database) importSlots(at sim.Time, t *migration.Task) {
 
 // deleteMigrated deletes a key that no longer belongs on this node and replicates the DEL.
 func (db *database) deleteMigrated(at sim.Time, key wire.Key) {
-	db.feedDel()
+	db.feedDel(key)
 	db.propagateChange(key, db.deleteLocally(at, key))
 }
 

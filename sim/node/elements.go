@@ -9,10 +9,13 @@ import (
 	"hotslot/sim/wire"
 )
 
-// variableCost returns the mean cost of a command whose work depends on its count or on
-// the size of its keys. It stores the size of a reply with elements in m.Size.
+// variableCost returns the mean cost of a command whose work may depend on its count or on
+// the size of its keys. It also sizes the reply.
 func (db *database) variableCost(m *wire.Message) time.Duration {
 	switch m.Command.Complexity() {
+	case wire.Constant:
+		db.sizeValue(m)
+		return db.baseCost(m)
 	case wire.Scripted:
 		if script := db.proc.env.scriptOf(m); script != nil {
 			return db.scriptCost(m, script)
@@ -27,10 +30,52 @@ func (db *database) variableCost(m *wire.Message) time.Duration {
 	return db.countedCost(m, value, isCollection)
 }
 
+// sizeValue sets m.Size for a command that reads one element or whole strings, if the node tracks their sizes.
+func (db *database) sizeValue(m *wire.Message) {
+	c := m.Command
+	if c.SendsValues() || !c.ReturnsValues() && c.Syntax().Value != wire.ValueStored || c.ReturnsSubstring() {
+		return
+	}
+	if c.ValueType() != "string" {
+		if value, _ := db.keys.CollectionAt(m.Key); value.Elements > 0 && db.keys.Resizes(m.Key) {
+			m.Size = int64(value.Bytes / value.Elements)
+		}
+		return
+	}
+	var change int64
+	for _, k := range db.proc.keysOf(m) {
+		if db.keys.GrowingStrings.Has(k.Key) && !db.keys.IsMissing(k.Slot, k.Key) {
+			change += int64(db.keys.Values[k.Key]) - m.Size
+		}
+	}
+	if change != 0 {
+		m.Size += change / int64(m.Keys)
+	}
+}
+
+// sizeCollections sizes the reply to a command that returns whole collections. Their members are unknown, so a union,
+// an intersection or a difference is as large as it can be.
+func (db *database) sizeCollections(m *wire.Message) {
+	keys := db.proc.keysOf(m)
+	if !m.Command.Unites() {
+		keys = keys[:1]
+	}
+	var elements, bytes int64
+	for _, k := range keys {
+		value, isCollection := db.keys.CollectionAt(k.Key)
+		if !isCollection {
+			value = keyspace.Collection{Elements: 1, Bytes: uint32(m.Size)}
+		}
+		elements += int64(value.Elements)
+		bytes += int64(value.Bytes)
+	}
+	m.SetReplyElements(uint32(min(elements, wire.All)), bytes)
+}
+
 // linearCost returns the cost of a command that visits every element of its keys.
 func (db *database) linearCost(m *wire.Message) time.Duration {
-	if m.Command.ReadsAll() && db.keys.Resizes(m.Key) {
-		m.Size = int64(db.keys.Values[m.Key])
+	if m.Command.ReadsAll() {
+		db.sizeCollections(m)
 	}
 	costs, mean := db.proc.env.Costs, db.baseCost(m)
 	if m.Command == wire.HGETALL { // The per-element cost of HGETALL depends on the collection's type.
@@ -70,6 +115,9 @@ func (db *database) countedCost(m *wire.Message, value keyspace.Collection, isCo
 		}
 		return c.Of(m) + time.Duration(max(0, length-int64(n)))*c.Element
 	}
+	if isCollection && m.Command.HasCursor() && m.Command.HasKeys() && db.keys.IsCompact(value) {
+		n = value.Elements // A compact collection has no buckets to page through (scanGenericCommand).
+	}
 	switch {
 	case isCollection && (class == wire.Ranged || m.Command.ReturnsValues() || m.Command.Removes()):
 		n = min(n, value.Elements)
@@ -79,6 +127,7 @@ func (db *database) countedCost(m *wire.Message, value keyspace.Collection, isCo
 	case n == wire.All:
 		n = 1
 	}
+	m.SetReplyElements(n, m.Size)
 	const baseSize = 1024 // Base is measured with 1,000 elements.
 	search := time.Duration(bits.Len32(value.Elements/baseSize)) * c.Level
 	mean := db.baseCost(m) + search
@@ -91,7 +140,6 @@ func (db *database) countedCost(m *wire.Message, value keyspace.Collection, isCo
 	if m.ReturnsScores() {
 		mean += time.Duration(n) * db.scoreCost(c)
 	}
-	m.SetReplyElements(n, m.Size)
 	return mean
 }
 
@@ -104,7 +152,7 @@ func (db *database) scoreCost(c *wire.Cost) time.Duration {
 }
 
 // keyspaceCost returns the cost of KEYS or SCAN on a node that serves the given shard, and
-// stores the size of the reply in m.Size. KEYS is assumed to match few keys.
+// stores the size of the reply in m.Size. KEYS is assumed to match no keys.
 func (db *database) keyspaceCost(m *wire.Message, view *slots.Table, shard slots.Owner) time.Duration {
 	keys := keyspace.Collection{Type: keyspace.Set, Elements: uint32(db.keys.CountOwned(view, shard))}
 	if m.Command.Complexity() != wire.PerKey {
@@ -112,6 +160,5 @@ func (db *database) keyspaceCost(m *wire.Message, view *slots.Table, shard slots
 	}
 	costs := db.proc.env.Costs
 	c := &costs.Commands[m.Command]
-	m.SetReplyElements(1, 0)
 	return c.Base + time.Duration(keys.Elements)*c.Element + costs.UncachedCost(keys.Type, keys.Elements)
 }

@@ -140,7 +140,7 @@ func (db *database) evicting() bool {
 
 // propagateDeletion propagates the deletion of an expired or evicted key.
 func (db *database) propagateDeletion(d keyspace.Deletion) {
-	del := db.feedDel()
+	del := db.feedDel(d.Key)
 	db.dirty++
 	db.propagateChange(d.Key, d.Change)
 	if db.atomic.Exporting() {

@@ -411,3 +411,5 @@ func withFlags(m wire.Message, flags wire.Flags) wire.Message {
 	m.Flags |= flags
 	return m
 }
+
+func (*harness) Invalidated(sim.Time, wire.Key) {}

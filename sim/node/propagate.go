@@ -54,15 +54,16 @@ func (db *database) feedCalls(m *wire.Message, calls []wire.Call) (all replicati
 	return all, writes
 }
 
-// feedDel adds a single-key DEL to the replication stream and returns its size and cost.
-func (db *database) feedDel() replication.Part {
-	return db.feed(&wire.Message{Command: wire.DEL, Keys: 1}, db.proc.env.Costs.Commands[wire.DEL].Base)
+// feedDel adds a DEL of key to the replication stream and returns its size and cost.
+func (db *database) feedDel(key wire.Key) replication.Part {
+	del := wire.Message{Command: wire.DEL, Keys: 1, KeyLenDelta: int16(db.keys.NameBytes(key) - wire.KeyBytes)}
+	return db.feed(&del, db.proc.env.Costs.Commands[wire.DEL].Base)
 }
 
 // feed adds command m to the replication stream and returns its size and cost. The work argument is
 // the time that a replica needs to execute it.
 func (db *database) feed(m *wire.Message, work time.Duration) replication.Part {
-	bytes := m.RequestBytes()
+	bytes := m.ReplicatedBytes()
 	db.repl.Feed(bytes, work)
 	if db.listsCommands {
 		db.repl.RecordEffect(replication.Effect{Kind: replication.Executed, Command: m.Command, Work: work})

@@ -93,7 +93,7 @@ func (r *router) check(m *wire.Message) wire.Status {
 	if r.conditions == 0 {
 		return status
 	}
-	down, writes := r.has(clusterDown) && m.Command.HasKeys(), m.Command.Writes()
+	down, writes := r.has(clusterDown) && m.Command.HasKeys(), m.Command.NeedsPrimary()
 	switch {
 	case status == wire.SlotNotServed || status == wire.CrossSlot:
 		return status
@@ -126,7 +126,7 @@ func (r *router) lacksReplicasFor(c wire.Command) bool {
 }
 
 func (r *router) needsReplicasFor(c wire.Command) bool {
-	return c.Writes() && !(r.proc.env.Behavior.ScriptsIgnoreMinReplicas && c.IsLua())
+	return c.NeedsPrimary() && !(r.proc.env.Behavior.ScriptsIgnoreMinReplicas && c.IsLua())
 }
 
 // allowedWhenDown returns the value of cluster-allow-pubsubshard-when-down or
@@ -162,11 +162,11 @@ func (r *router) getNodeByQuery(m *wire.Message) wire.Status {
 	standalone := r.proc.env.Standalone
 	readonly := standalone || m.Flags&wire.FlagReadonly != 0
 	switch {
-	case standalone && m.Command.Writes():
+	case standalone && m.Command.NeedsPrimary():
 		return wire.ReadOnly
-	case readonly && m.Command.IsLua() && m.Command.Writes():
+	case readonly && m.Command.IsLua() && m.Command.NeedsPrimary():
 		return wire.ReadOnly // The script starts, and fails at its first write.
-	case !readonly && m.Command != wire.SPUBLISH || m.Command.Writes():
+	case !readonly && m.Command != wire.SPUBLISH || m.Command.NeedsPrimary():
 		return wire.Moved
 	}
 	return wire.OK
@@ -230,7 +230,7 @@ func (r *router) checkOpenSlot(m *wire.Message, owner slots.Owner) (status wire.
 		return wire.OK, false
 	case multipleKeys && missing > 0:
 		return wire.TryAgain, true
-	case !r.repl.Primary && m.Command.Writes():
+	case !r.repl.Primary && m.Command.NeedsPrimary():
 		return wire.ReadOnly, true
 	}
 	return wire.OK, true

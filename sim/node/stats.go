@@ -176,13 +176,13 @@ func (s *commandStats) recordCall(at sim.Time, m *wire.Message, replicas int) {
 	slot.bytesIn += m.RequestBytes()
 	slot.bytesOut += m.ReplyBytes()
 	if m.Command.Writes() {
-		slot.bytesOut += m.RequestBytes() * int64(replicas)
+		slot.bytesOut += m.ReplicatedBytes() * int64(replicas)
 	}
 }
 
 func (s *commandStats) countExecution(at sim.Time, m *wire.Message, work time.Duration) {
 	s.count(at, s.ofMessage(m), work)
-	if m.Command.HasKeys() && !m.Command.Writes() {
+	if m.Command.LooksUp() {
 		s.lookups += uint64(m.Keys)
 	}
 }

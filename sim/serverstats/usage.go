@@ -150,8 +150,7 @@ func (u *Usage) RecordCommand(at sim.Time, m *wire.Message) {
 	} else if at < u.meter.From && m.Command.HasKeys() {
 		u.meter.early.add(m.Slot, m.ExecTime)
 	}
-	c := m.Command
-	isLookup := c.HasKeys() && !c.Publishes() && (!c.Writes() || c.Shrinks())
+	isLookup := m.Command.LooksUp()
 	for _, w := range u.Windows {
 		if w.Contains(at) {
 			w.Counters.Commands++
@@ -223,6 +222,12 @@ func (u *Usage) RecordMiss(at sim.Time, op wire.OpID, why wire.MissCause) {
 		c.Misses++
 		c.MissesByCause[why]++
 	}
+	u.RecordNothingFound(at, op)
+}
+
+// RecordNothingFound is the part of [Usage.RecordMiss] that also applies to a pop from a missing key, which Redis does
+// not count as a miss.
+func (u *Usage) RecordNothingFound(at sim.Time, op wire.OpID) {
 	if u.meter.Measuring(at) {
 		if s := &u.sampler; s.current && s.samples[len(s.samples)-1].OneKey {
 			s.samples[len(s.samples)-1].Missed = true

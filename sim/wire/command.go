@@ -119,11 +119,13 @@ const (
 	partial          // reads metadata, or members by name, at random or by cursor; see [Command.ReadsOnePart]
 	splits           // has the same effect if a client sends its keys in several commands
 	cursor           // returns one page of an iteration
-	storeOption      // can name a further key in a STORE option
+	storeOption      // writes only with a STORE option, which names a further key
 	iterates         // goes through all keys of a node, at once or by cursor
 	copies           // copies the value of its first key to its second
 	renames          // moves the value of its first key to its second
-	appends          // makes a string longer
+	substring        // returns a range of the bytes of a string
+	unites           // returns the elements of all its keys
+	needsValues      // its result or its effect depends on the values; see [Command.NeedsValues]
 )
 
 // Common combinations of flags.
@@ -131,7 +133,7 @@ const (
 	reads   = keyed | readonly
 	updates = keyed | write
 	writes  = keyed | write | denyoom
-	lua     = interpreted | multiKey | setsTTL
+	lua     = interpreted | multiKey | setsTTL | needsValues
 )
 
 // A Complexity describes how the work of a command grows. Below, N is the number of
@@ -167,7 +169,7 @@ type commandInfo struct {
 	valueType  string // see [Command.ValueType]
 	complexity Complexity
 	syntax     Syntax
-	sizes      sizes
+	reply      reply
 	cost       Cost
 }
 
@@ -202,9 +204,9 @@ var commands = func() (all [NumCommands]commandInfo) {
 	copy(all[numNamed:], otherCommands[:])
 	for i := range MaxCustom {
 		all[Custom(ReadOp, i)] = commandInfo{"CUSTOM_READ" + strconv.Itoa(i), noExample, always, reads, "any",
-			Constant, syntax(KeysFirst, ValueStored, CountNone, 1), returns(0, valueHeaderBytes), Cost{}}
-		all[Custom(WriteOp, i)] = commandInfo{"CUSTOM_WRITE" + strconv.Itoa(i), noExample, always, writes, "any",
-			Constant, syntax(KeysFirst, ValueRest, CountNone, 1), sends(0), Cost{}}
+			Constant, syntax(KeysFirst, ValueStored, CountNone, 1), value, Cost{}}
+		all[Custom(WriteOp, i)] = commandInfo{"CUSTOM_WRITE" + strconv.Itoa(i), outline("KEY VALUE"), always, writes, "any",
+			Constant, syntax(KeysFirst, ValueRest, CountNone, 1), okay, Cost{}}
 	}
 	return all
 }()
@@ -240,6 +242,9 @@ func (c *Cost) Of(m *Message) time.Duration {
 		d += time.Duration(m.Keys-1) * c.Key
 	}
 	perValue := c.Byte * m.Size
+	if m.Keys > 1 && m.Command.ReadsAll() { // Size is that of the whole reply.
+		perValue /= int64(m.Keys)
+	}
 	if m.Size > headBytes && c.TailByte > 0 {
 		perValue = c.Byte*headBytes + c.TailByte*(m.Size-headBytes)
 	}
@@ -260,8 +265,11 @@ func (c Command) Since() versions.Since { return commands[c].releases.Since }
 // Valkey has c, and may be one if both added c after the fork.
 func (c Command) Substitute() (Command, bool) { return ParseCommand(commands[c].releases.substitute) }
 
-// Writes reports whether c may modify data, and so must run on a primary.
-func (c Command) Writes() bool { return c.is(write) }
+// Writes reports whether c may modify data. SORT and GEORADIUS are modeled without their STORE option, and so do not.
+func (c Command) Writes() bool { return commands[c].flags&(write|storeOption) == write }
+
+// NeedsPrimary reports whether servers and client libraries treat c as a write (CMD_WRITE), whatever its options.
+func (c Command) NeedsPrimary() bool { return c.is(write) }
 
 // Kind returns WriteOp if c may modify data, and ReadOp otherwise.
 func (c Command) Kind() OpKind {
@@ -269,6 +277,12 @@ func (c Command) Kind() OpKind {
 		return WriteOp
 	}
 	return ReadOp
+}
+
+// LooksUp reports whether the keys of c count as hits or misses. That holds for reads, and for writes such as GETEX
+// that return a string.
+func (c Command) LooksUp() bool {
+	return c.is(keyed) && !c.is(pubsub) && (!c.Writes() || sizes[c].reply.values && c.ValueType() == "string")
 }
 
 // IsMultiKey reports whether c accepts several keys, which must all be in one slot.
@@ -279,10 +293,10 @@ func (c Command) IsMultiKey() bool { return c.is(multiKey) }
 func (c Command) DenyOOM() bool { return c.is(denyoom) }
 
 // Creates reports whether c creates its key if it is missing.
-func (c Command) Creates() bool { return c.is(denyoom|moves) && !c.is(needsKey) }
+func (c Command) Creates() bool { return c.is(denyoom|moves) && !c.is(needsKey|storeOption) }
 
 // ReadsAll reports whether c returns every element of a collection.
-func (c Command) ReadsAll() bool { return c.Complexity() == Linear && c.ReturnsValues() }
+func (c Command) ReadsAll() bool { return c.Complexity() == Linear && commands[c].reply.each > 0 }
 
 // GetsStrings reports whether c is GET or MGET, the reads whose misses an application loads from its database.
 func (c Command) GetsStrings() bool { return c == GET || c == MGET }
@@ -294,18 +308,39 @@ func (c Command) IsCacheable() bool {
 		!c.Writes() && !c.IsMultiKey() && (c.ReadsAll() || c.Syntax().Count == CountRange && c.ReturnsValues())
 }
 
-// ReturnsValues reports whether the reply contains stored values.
+// ReturnsValues reports whether the reply contains stored values, or the names of their fields.
 func (c Command) ReturnsValues() bool {
-	return commands[c].sizes.replyValues > 0 && !commands[c].sizes.listing
+	r := &commands[c].reply
+	return r.values || r.each > 0 && c.Syntax().Value == ValueStored
 }
 
-// SendsValues reports whether the request contains values.
-func (c Command) SendsValues() bool { return commands[c].sizes.requestValues > 0 }
+// ReturnsLength reports whether the reply is the length of the key's collection or string.
+func (c Command) ReturnsLength() bool { return sizes[c].reply.isLength }
 
-// CarriesValues reports whether the request or the reply contains values.
-func (c Command) CarriesValues() bool {
-	return commands[c].sizes.requestValues+commands[c].sizes.replyValues > 0
+// SendsValues reports whether the request contains values to store or to pass on.
+func (c Command) SendsValues() bool {
+	return sizes[c].request.values > 0 && !c.NamesMembers()
 }
+
+// NamesMembers reports whether the request contains values only to look them up, as SISMEMBER does.
+func (c Command) NamesMembers() bool {
+	return sizes[c].request.values > 0 && c.Syntax().Value == ValueNone && c.Syntax() != noSyntax
+}
+
+// CarriesValues reports whether the request sends values, or the reply has values or other elements.
+func (c Command) CarriesValues() bool { return c.SendsValues() || commands[c].reply.each > 0 }
+
+// NeedsValues reports whether the result or the effect of c depends on the contents of its keys, as for a script or
+// SINTERSTORE. A run has only sizes, so it does not know what such a command stores or removes.
+func (c Command) NeedsValues() bool { return c.is(needsValues) }
+
+// CombinesKeys reports whether c is of use only with several keys, as RENAME and SINTER are.
+func (c Command) CombinesKeys() bool {
+	return c.Syntax().Keys == KeysFirstTwo || c.IsMultiKey() && c.NeedsValues() && !c.IsLua()
+}
+
+// Unites reports whether c returns the elements of all its keys, rather than at most those of the first.
+func (c Command) Unites() bool { return c.is(unites) }
 
 // SetsTTL reports whether c can set a TTL. It is false for SET, whose EX option is modeled
 // as SETEX.
@@ -346,8 +381,19 @@ func (c Command) ReadsOnePart() bool { return c.is(partial) }
 // MayReturnScores reports whether c is modeled with and without the WITHSCORES option.
 func (c Command) MayReturnScores() bool { return c.Cost().Score > 0 }
 
-// Appends reports whether c always makes a string longer. A simulated string keeps its size.
-func (c Command) Appends() bool { return c.is(appends) }
+// Growth returns how c can make a string longer.
+func (c Command) Growth() Growth { return c.Syntax().Growth }
+
+// Appends reports whether c always makes a string longer.
+func (c Command) Appends() bool { return c.Growth() == ByValue }
+
+// MayLengthen reports whether the arguments of c can make an existing string or collection longer.
+func (c Command) MayLengthen() bool {
+	return c.is(adds|moves) || c.Growth() != NoGrowth || c.Accumulates() && c.ValueType() != "string"
+}
+
+// ReturnsSubstring reports whether c returns the bytes of a string between two offsets.
+func (c Command) ReturnsSubstring() bool { return c.is(substring) }
 
 // IsSplittable reports whether a client library can divide the keys of c among several commands, as for MGET.
 func (c Command) IsSplittable() bool { return c.is(splits) }

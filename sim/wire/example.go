@@ -1,7 +1,8 @@
 package wire
 
-// An Example is a typical call of a command, for real servers. The cost of the command is measured with it, and a
-// benchmark sends it. Its arguments are separated by spaces, and may include these placeholders:
+// An Example is a typical call of a command, for real servers. The cost of the command is measured with it, a
+// benchmark sends it, and it gives the size of a request.
+// Its arguments are separated by spaces, and may include these placeholders:
 //
 //	KEY, KEY2              existing keys
 //	COUNTER                a key that holds an integer
@@ -24,7 +25,8 @@ type Example struct {
 	// Data is what the keys hold if [Command.ValueType] is too general: a name from the TYPE command, "hll" or "geo".
 	Data string
 
-	exists bool
+	exists     bool
+	replicated string // the name and arguments that replicas get, if they differ; TIME is in Unix milliseconds
 }
 
 // noExample marks a command that has no Example.
@@ -32,6 +34,15 @@ var noExample Example
 
 // example returns the Example with the given arguments.
 func example(args string) Example { return Example{Args: args, exists: true} }
+
+// outline returns the arguments of a command that has no Example, for their size. SHA1 is the digest of a script.
+func outline(args string) Example { return Example{Args: args} }
+
+// replicatedAs returns e for a command that Redis 7.0 and later replicate as another one.
+func (e Example) replicatedAs(command string) Example {
+	e.replicated = command
+	return e
+}
 
 // on returns e with the given Data.
 func (e Example) on(data string) Example {

@@ -99,8 +99,10 @@ type Message struct {
 	Conn   uint32      // connection that carries the message; for a request, 0 means a private connection
 	Handle uint32      // handle of the state that the message refers to (see Kind); 0 for none
 	Arg    uint32      // the Op.Count of a command; for a timer or HELLO, the generation of Handle; else an Address
-	CopyID uint32      // handle of the list of cached copies created by a read with FlagCached
-	Next   sim.Ref     // next message in the same Queue or pipeline
+	// CopyID is the handle of the list of cached copies created by a read with FlagCached. Other commands use
+	// the space for [Message.Length] or [Message.AddReply].
+	CopyID uint32
+	Next   sim.Ref // next message in the same Queue or pipeline
 
 	Process     uint16      // client process that sent the request
 	Slot        slots.Slot  // hash slot of Key
@@ -108,7 +110,7 @@ type Message struct {
 	Keys        uint16      // number of keys
 	Part        uint16      // position within a larger exchange, such as a multi-command operation
 	Hops        uint16      // number of earlier attempts, such as redirects followed
-	KeyLenDelta int16       // mean length of the key names in bytes, minus TypicalKeyLen
+	KeyLenDelta int16       // mean length of the key names in bytes, minus TypicalKeyLen; includes Op.ExtraBytes
 	Flags       Flags
 
 	Kind    Kind
@@ -123,6 +125,12 @@ type Message struct {
 func (m *Message) DrawIndex() uint64 {
 	return uint64(m.ID)<<2 ^ uint64(m.Part)<<(IDBits+2) ^ uint64(m.Hops)<<60
 }
+
+// Length returns the [Op.Length] of write m, or the reply to a command that [Command.ReturnsLength].
+func (m *Message) Length() uint32 { return m.CopyID }
+
+// SetLength sets the result of [Message.Length].
+func (m *Message) SetLength(n uint32) { m.CopyID = n }
 
 // OutsidePart is the Part of a command from a client outside the simulation; see package gateway.
 const OutsidePart = 3<<10 + 1

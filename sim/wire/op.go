@@ -74,6 +74,11 @@ type Op struct {
 	// default. For a command that trims, including XADD, it is the length to keep. For a
 	// script or transaction, it is the number of its [Script], or 0 if there is none.
 	Count uint32
+	// Length, if it is not 0, is the length that a recorded write leaves its key with: the members of a hash, set or
+	// sorted set, or the bytes of a string. The write adds or removes no more than it takes to reach that length.
+	Length uint32
+	// ExtraBytes is the number of bytes per key by which a recorded request is larger than a typical one.
+	ExtraBytes int16
 	// WithScores adds the WITHSCORES option to the command, or to those of its script, where they have it.
 	WithScores bool
 	// TTL is the time to live that the command sets on its keys, or 0 for none. For a blocking

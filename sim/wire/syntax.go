@@ -8,6 +8,7 @@ type Syntax struct {
 	Count     CountPosition
 	Arguments uint8 // typical number of arguments other than keys, with a count of 1
 	TTL       TTLPosition
+	Growth    Growth
 }
 
 // noSyntax is the syntax of a command that is never recorded.
@@ -23,6 +24,24 @@ func (s Syntax) withTTL(ttl TTLPosition) Syntax {
 	s.TTL = ttl
 	return s
 }
+
+// growing returns s with the given growth.
+func (s Syntax) growing(g Growth) Syntax {
+	s.Growth = g
+	return s
+}
+
+// A Growth describes how the arguments of a command make a string longer.
+type Growth uint8
+
+// The kinds of growth. An offset is the argument after the key.
+const (
+	NoGrowth      Growth = iota
+	ByValue              // the value is appended
+	ToByteOffset         // the value is written at an offset
+	ToBitOffset          // one bit is written at an offset
+	ByCardinality        // the string is a HyperLogLog of the arguments
+)
 
 // A KeyPosition describes which arguments of a command are keys.
 type KeyPosition uint8

@@ -62,8 +62,8 @@ func TestTableMatchesSavedCommandList(t *testing.T) {
 	}
 	positions := map[KeyPosition]string{KeysNone: "0 0 0", KeysFirst: "1 1 1", KeysFirstTwo: "1 2 1", KeysAll: "1 -1 1",
 		KeysAllButFirst: "2 -1 1", KeysAllButLast: "1 -2 1", KeysPairs: "1 -1 2"}
-	// The flags of these commands depend on an option, a subcommand or a script.
-	typicalUse := strings.Fields("sort georadius georadiusbymember xgroup publish exec eval evalsha fcall")
+	// The flags of these commands depend on a subcommand or a script.
+	typicalUse := strings.Fields("xgroup publish exec eval evalsha fcall")
 	for line := range strings.Lines(string(data)) {
 		fields := strings.Fields(line)
 		name, flags := fields[0], fields[4:]
@@ -77,7 +77,7 @@ func TestTableMatchesSavedCommandList(t *testing.T) {
 		if !ok || !c.RoutedBySlot() || c.IsAdmin() || slices.Contains(typicalUse, name) {
 			continue
 		}
-		for flag, got := range map[string]bool{"write": c.Writes(), "denyoom": c.DenyOOM(), "blocking": c.Blocks()} {
+		for flag, got := range map[string]bool{"write": c.NeedsPrimary(), "denyoom": c.DenyOOM(), "blocking": c.Blocks()} {
 			if got != slices.Contains(flags, flag) {
 				t.Errorf("%v: %s is %v, but the server reports %v", c, flag, got, flags)
 			}

@@ -35,12 +35,12 @@ func TestBytes(t *testing.T) {
 		{Message{Command: GET, Keys: 1, KeyLenDelta: 2 - TypicalKeyLen}, 21 + 1},
 		{Message{Command: PING}, 14},
 		{Message{Kind: MsgReply, Command: GET, Keys: 1, Size: 100}, 107},
-		{Message{Kind: MsgReply, Command: MGET, Keys: 3, Size: 100}, 3 * 107},
+		{Message{Kind: MsgReply, Command: MGET, Keys: 3, Size: 100}, 4 + 3*107},
 		{Message{Kind: MsgReply, Command: MSET, Keys: 3, Size: 100}, 5},
 		{Message{Kind: MsgReply, Command: GET, Keys: 1, Size: 100, Status: Moved}, 40},
 		{Message{Kind: MsgReply, Command: ClusterSlots, Size: 360}, 360},
 		{Message{Kind: MsgReplicate, Command: SET, Keys: 1, Size: 1234}, 1234},
-		{Message{Kind: MsgReply, Command: MGET, Keys: 1000, Size: 1 << 31}, 1000 * (1<<31 + 7)},
+		{Message{Kind: MsgReply, Command: MGET, Keys: 1000, Size: 1 << 31}, 4 + 1000*(1<<31+7)},
 	} {
 		if got := tt.m.Bytes(); got != tt.want {
 			t.Errorf("%v of kind %d, %v: %d bytes, want %d", tt.m.Command, tt.m.Kind, tt.m.Status, got, tt.want)

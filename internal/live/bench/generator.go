@@ -149,7 +149,7 @@ func (g *generator) route(ops ...*loadgen.Operation) (requests []*request) {
 // chooseNode returns the node that gets the command of op for a slot.
 func (g *generator) chooseNode(op *loadgen.Operation, slot slots.Slot) *node {
 	nodes, readFrom := g.cluster.shards[g.cluster.owners[slot]], g.settings.ReadFromOf(op.Workload.Settings)
-	if op.Command.Writes() || readFrom == client.FromPrimary {
+	if op.Command.NeedsPrimary() || readFrom == client.FromPrimary {
 		nodes = nodes[:1]
 	} else if readFrom == client.FromReplica && len(nodes) > 1 {
 		nodes = nodes[1:]

@@ -167,6 +167,7 @@ func replyBytes(l *evidence.Load) float64 {
 func (d *Draft) setSizes(w *Workload, sent traffic) {
 	const elementUsec, maxElements = 0.13, 10_000_000 // HGETALL on Redis 7.0.15
 	bytes, values, measured := 0.0, 0.0, 0.0
+	perElement := 0 // bytes of a reply that are not part of an element's size
 	w.StoredSize, w.requested = 0, map[string]float64{}
 	executed := append(sent.scripted(), sent...)
 	for _, same := range groupBy(executed, byName) {
@@ -185,6 +186,7 @@ func (d *Draft) setSizes(w *Workload, sent traffic) {
 			w.Elements = int(min(cmp.Or(d.BigKeys[w.realKey].Elements, estimate), maxElements))
 			w.Type = strings.Replace(command.ValueType(), "any", "hash", 1)
 			w.Counts[name] = float64(w.Elements)
+			perElement = command.ElementOverhead()
 			fallthrough
 		case command.ReadsAll():
 			w.StoredSize = min(same.mean(bytesOf)*same.mean(valuesRead), maxValueBytes)
@@ -205,7 +207,7 @@ func (d *Draft) setSizes(w *Workload, sent traffic) {
 	w.StoredSize = cmp.Or(w.StoredSize, min(written.mean(bytesOf)*written.mean(elements), maxValueBytes))
 	w.ValueSize, w.sizeBasis = min(bytes/cmp.Or(values, 1), maxValueBytes), Estimated
 	if w.Elements > 0 {
-		w.ValueSize = max(1, w.StoredSize/float64(w.Elements)-replyOverhead)
+		w.ValueSize = max(1, w.StoredSize/float64(w.Elements)-float64(perElement))
 	} else if measured > dominantShare*values {
 		w.sizeBasis = Measured
 	}
