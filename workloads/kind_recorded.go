@@ -1,6 +1,7 @@
 package workloads
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"math"
@@ -48,9 +49,29 @@ func (recordedKind) scale(s *Spec, factor float64) {
 	}
 }
 
-func (recordedKind) prepare(w *Workload, primaries int, cache *Cache) error {
+func (recordedKind) prepare(w *Workload, primaries int, cache *Cache) (err error) {
 	w.keys = cache.recordedKeys(recordingID{w.spec.Recording, w.spec.division(primaries)})
-	return nil
+	w.recorded, err = w.spec.Recording.ContentsAt(w.spec.fromOr(0), w.spec.assumptions())
+	return err
+}
+
+// assumptions returns what s says about the data from before its recording.
+func (s *Spec) assumptions() recording.Assumptions {
+	a := recording.Assumptions{ValueBytes: uint32(s.ValueSize), Elements: uint32(s.Elements), Grows: s.Grows}
+	if s.StoredSize > 0 && s.Elements == 0 {
+		a.Grows = new(false)
+	}
+	return a
+}
+
+// Recorded returns what a key of a recording holds at the start of a run.
+func (w *Workload) Recorded(key int) recording.Contents {
+	c := w.recorded(key)
+	c.Type = cmp.Or(c.Type, w.spec.Type)
+	if c.Type != "string" || !w.spec.Recording.HasSize(key) {
+		c.Bytes = max(c.Bytes, uint32(w.spec.StoredSize))
+	}
+	return c
 }
 
 func (recordedKind) loads(w *Workload, o sourceBase) []Load {
@@ -77,8 +98,8 @@ type replay struct {
 
 // newReplay returns a replay of spec.Recording.
 func newReplay(o sourceBase, spec Spec) *replay {
-	r := &replay{sourceBase: o, Player: spec.Recording.Play(o.valueBytes), from: spec.fromOr(0), until: math.MaxInt64,
-		loop: spec.Loop, speed: spec.speed(), loopLength: spec.loopLength()}
+	r := &replay{sourceBase: o, Player: spec.Recording.Play(spec.assumptions()), from: spec.fromOr(0),
+		until: math.MaxInt64, loop: spec.Loop, speed: spec.speed(), loopLength: spec.loopLength()}
 	if spec.For > 0 {
 		r.until = spec.fromOr(0) + spec.For
 	}
@@ -124,14 +145,17 @@ func (r *replay) advance() bool {
 func (r *replay) Op(n uint64, op *wire.Op) {
 	r.initOp(op, n, r.Command.Command, len(r.Player.Keys))
 	op.ValueBytes, op.Count, op.TTL = r.ValueBytes, r.Count, r.TTL
-	op.WithScores = r.WithScores
+	op.Length, op.WithScores = r.Length, r.WithScores
 	if op.Command.ReadsAll() {
 		op.ValueBytes = max(r.ValueBytes, r.collectionBytes)
-	} else if op.Command.ReturnsValues() && op.Command.ValueType() != "hash" {
+	} else if op.Command.ReturnsValues() && (op.Command.ValueType() != "hash" || !r.IsSized) {
 		op.ValueBytes = r.spec.payload(op.Command, op.Count, r.ValueBytes)
 	}
 	if op.Keys == 1 {
 		r.setKey(op, r.Player.Keys[0])
+	}
+	if r.RequestBytes > 0 {
+		op.FitRequest(r.RequestBytes, r.keys.NameBytes)
 	}
 }
 

@@ -60,7 +60,7 @@ type Spec struct {
 	StoredSize       int64            `toml:"stored_size" unit:"bytes" range:"0 to 4294966272" about:"total stored size of each key, for commands that read or write only part of the value"`
 	Elements         int              `toml:"elements" range:"0 to 4294967295" about:"makes each key a collection with this many elements, under 4 GiB in total; 0 means a string"`
 	Type             string           `toml:"type" choices:"hash, list, set, zset, stream" about:"collection type, hash by default; lists and streams grow and shrink unless grows is false, and may start empty"`
-	Grows            *bool            `toml:"grows" about:"whether a collection changes its length; by default, a hash, set or zset does only if it starts empty or a command removes members"`
+	Grows            *bool            `toml:"grows" about:"whether commands change the length of values; by default, a hash, set or zset changes only if it starts empty or loses members"`
 	DistinctIntegers int              `toml:"distinct_integers" advanced:"true" range:"0 to 10000" about:"makes values integers with this many distinct values, so that nodes can use shared integer objects"`
 	TTL              sim.Distribution `toml:"ttl" bare:"s" about:"TTL applied by SETEX, EXPIRE and scripts; by default, keys do not expire during the run; can be a distribution"`
 	Command          string           `toml:"command" default-batch:"mget" default-burst:"set" about:"command that each operation runs, such as \"mset\" or \"del\"; a burst can also use \"publish\""`

@@ -28,7 +28,7 @@
 //
 // Synthetic workloads have no temporal locality: accessing a key does not make it more
 // likely to be accessed again soon. Their popularity does not drift,
-// and each key's value size is fixed. Use a recording to
+// and each key's values have one size. Use a recording to
 // capture these effects.
 package workloads
 
@@ -38,6 +38,7 @@ import (
 	"hotslot/sim"
 	"hotslot/sim/queue"
 	"hotslot/sim/wire"
+	"hotslot/workloads/recording"
 )
 
 // A Workload is a [Spec] together with its precomputed tables. It is immutable, so
@@ -50,6 +51,8 @@ type Workload struct {
 	sizes           *sizes         // nil if all values have the same size
 	mix             []choice       // empty for counters and recordings
 	ttl             *sim.Quantiles // TTL distribution; nil if the spec has no TTL
+
+	recorded func(key int) recording.Contents // see [Workload.Recorded]
 }
 
 // A Load is a sequence of operations. In an open-loop load they start at the times given by
@@ -120,9 +123,7 @@ func (w *Workload) StoredBytes(key int) int64 {
 		return max(int64(w.sizes.valueSize(number)), w.spec.StoredSize)
 	}
 	if w.spec.Recording != nil {
-		if bytes, known := w.spec.Recording.InitialSize(key); known {
-			return int64(bytes)
-		}
+		return int64(w.Recorded(key).Bytes)
 	}
 	return w.spec.StoredBytes()
 }
@@ -152,7 +153,7 @@ func (w *Workload) MixOps(first int, base wire.Key) []wire.Op {
 
 func (w *Workload) newSourceBase(seed uint64, load int, base wire.Key) sourceBase {
 	return sourceBase{seed: seed, load: load, firstKey: base, keys: w.keys, valueBytes: uint32(w.spec.ValueSize),
-		spec: &w.spec}
+		spec: &w.spec, calls: w.spec.Described().Calls}
 }
 
 // newLoad returns an open-loop or closed-loop load for source, as the spec requires.

@@ -87,6 +87,27 @@ func (w *Workload) commandUses() (uses []commandUse) {
 	return uses
 }
 
+// runs reports whether w sends, replays or calls a command that satisfies f.
+func (w *Workload) runs(f func(wire.Command) bool) bool {
+	return slices.ContainsFunc(w.commandUses(), func(use commandUse) bool { return f(use.command) })
+}
+
+// HasUnknownEffects reports whether w has a write that [wire.Command.NeedsValues], and does not state the size that
+// results. A script whose commands are known counts as those commands.
+func (w *Workload) HasUnknownEffects() bool {
+	isDescribed := len(w.Script) > 0 || w.Kind.Accepts("protocol")
+	return w.Elements == 0 && w.StoredSize == 0 && w.runs(func(c wire.Command) bool {
+		return c.NeedsValues() && c.Writes() && !(c.IsLua() && isDescribed)
+	})
+}
+
+// GrowsStrings reports whether w has a mix or a script that appends to its strings.
+func (w *Workload) GrowsStrings() bool {
+	appends := slices.ContainsFunc(w.Sent(), wire.Command.Appends) ||
+		slices.ContainsFunc(w.Described().Calls, func(c wire.Call) bool { return c.Command.Appends() && !c.OtherKey })
+	return appends && w.collectionType() == "" && *cmp.Or(w.Grows, new(true))
+}
+
 // CanRunOn reports whether the named version has all the commands that the workloads need.
 func (s *Settings) CanRunOn(version string) bool {
 	isMissing := func(use commandUse) bool { return !use.command.Since().Includes(version) }

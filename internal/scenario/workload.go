@@ -207,7 +207,8 @@ func (b *binder) checkValues(t *value, w *Workload) {
 		w.Elements, w.ValueSize)
 	b.failIf(w.PrefillRatio() > 0 && w.Resizes() && w.Elements == 0, t.at("prefill"),
 		"an empty %s cannot be prefilled. Set elements = 1000, for example", w.Type)
-	b.failIf(t.has("grows") && w.collectionType() == "", t.at("grows"),
+	mayGrow := w.collectionType() != "" || w.Kind == workloads.KindRecorded || w.runs(wire.Command.Appends)
+	b.failIf(t.has("grows") && !mayGrow, t.at("grows"),
 		`applies only to a collection. Set type = "hash", for example, or remove it`)
 }
 

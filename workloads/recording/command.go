@@ -108,7 +108,7 @@ func (c *command) isMultiKey() bool {
 	return c.Keys != wire.KeysFirst && c.Keys != wire.KeysSecond && c.Keys != wire.KeysStreams
 }
 
-// hasOtherKeys reports whether the command can have keys that a replay leaves out.
+// hasOtherKeys reports whether the command can have keys that findKeys leaves out.
 func (c *command) hasOtherKeys() bool {
 	return c.Keys == wire.KeysStreams || c.recorded.HasStoreOption()
 }

@@ -131,9 +131,6 @@ func (p *csv) parse(line []byte, e *entry) error {
 	if len(e.keys) == 0 || len(e.keys[0]) == 0 {
 		return errors.New("missing key")
 	}
-	if c.hasOtherKeys() && !e.wantsAll {
-		e.keys = e.keys[:1]
-	}
 	return nil
 }
 

@@ -71,6 +71,9 @@ func (p *monitor) parse(line []byte, e *entry) error {
 	return p.parseArgs(e)
 }
 
+// zaddOptions can precede the members of ZADD and GEOADD.
+var zaddOptions = []string{"nx", "xx", "gt", "lt", "ch", "incr"}
+
 // parseArgs fills in e from the command name and arguments in p.args.
 func (p *monitor) parseArgs(e *entry) error {
 	name, args := p.args[0], p.args[1:]
@@ -105,7 +108,7 @@ func (p *monitor) parseArgs(e *entry) error {
 		return nil
 	}
 	e.command, e.as, e.value = c, c.As, unknownSize
-	if e.wantsAll && c.hasOtherKeys() {
+	if c.hasOtherKeys() {
 		e.keys = append(e.keys, c.otherKeys(args[end:])...)
 	}
 	if e.wantsAll && slices.ContainsFunc(e.keys, func(key []byte) bool { return hasClock(string(key), e.at) }) {
@@ -115,7 +118,11 @@ func (p *monitor) parseArgs(e *entry) error {
 		e.facts |= WithScores
 	}
 	p.addToTransaction(e)
-	e.count = commandCount(c.Syntax, args, args[end:])
+	e.rest, e.requestBytes = args[end:], wire.EncodedBytes(p.args)
+	for c.As.Adds() && c.As.ValueType() == "zset" && len(e.rest) > 0 && optionIndex(e.rest[:1], zaddOptions...) == 0 {
+		e.rest = e.rest[1:]
+	}
+	e.count = commandCount(c.Syntax, args, e.rest)
 	if c.Value != wire.ValueStored {
 		e.value = uint32(c.valueBytes(args, end) / len(e.keys))
 	}

@@ -25,6 +25,10 @@ type entry struct {
 	count   uint32        // see wire.Op.Count
 	ttl     time.Duration // TTL that the command sets, or 0
 
+	// Only MONITOR shows the arguments.
+	rest         [][]byte // those after the keys
+	requestBytes int64
+
 	keepsTTL   bool // the command is SET with KEEPTTL
 	inScript   bool // a script called the command
 	roundTrips int  // see [Call]
@@ -41,13 +45,13 @@ func (e *entry) skips(c *command) bool {
 	return c.skipped && !isWanted
 }
 
-// storedSize returns the size of each key's value after the command, or unknownSize.
+// storedSize returns the size of each key's value or element after the command, or unknownSize.
 func (e *entry) storedSize() uint32 {
 	switch {
-	case e.value != unknownSize && e.command.storesValue() && e.as.TakesCount() && e.as.ValueType() != "hash":
-		return e.value / max(1, e.count) // Range commands read elements of this size. Hashes keep the written size.
-	case e.command.Value == wire.ValueStored || e.command.storesValue():
+	case e.value == unknownSize || e.command.Value == wire.ValueStored:
 		return e.value
+	case e.command.storesValue():
+		return e.payload() / e.elements()
 	}
 	return unknownSize
 }

@@ -3,11 +3,11 @@
 //
 // [Read] scans the whole file once to validate it and number its keys. Each run then
 // streams the file through its own [Player], so memory use grows with the number of
-// distinct keys and not with the number of lines.
+// distinct keys and members, and not with the number of lines.
 //
 // A Redis command that the simulator does not model is replayed as one that does similar
 // work; see [Substitution]. Times are relative to the first command. A read with no recorded size
-// returns a value as large as the last one written to its key.
+// returns a value as large as the last one written to its key. Each key has the type of its commands; see [Contents].
 //
 // A replay ignores:
 //
@@ -15,8 +15,7 @@
 //   - database numbers, since a cluster has only one database;
 //   - MULTI and EXEC, although the commands between them are replayed;
 //   - the time that blocking commands spent waiting;
-//   - commands without keys;
-//   - the number of elements in a collection, which the workload can set for all keys.
+//   - commands without keys.
 package recording
 
 import (
@@ -59,12 +58,14 @@ type Recording struct {
 	Replayed      []Substitution    // all commands that are replayed, sorted by name
 	Substitutions []Substitution    // those that are replayed as other commands
 	HasTTL        bool              // at least one command sets a TTL
+	// ReadsCollections reports whether the size of some reply depends on the initial length of a collection.
+	ReadsCollections bool
 
 	file   lineReader // positioned before the first line
 	header []byte
 	known  commands
 	keys   keyTable
-	sizes  []uint32 // first known value size of each key, or unknownSize
+	usage  []usage // by key
 }
 
 // A Substitution records that the Redis command Name is replayed as the simulated command As.
@@ -80,10 +81,8 @@ func (r *Recording) Path() string { return r.file.path }
 // Names returns the key names in order of key index.
 func (r *Recording) Names() []string { return r.keys.names }
 
-// InitialSize returns the initial size in bytes of a key's value, and whether that size is known.
-func (r *Recording) InitialSize(key int) (bytes uint32, known bool) {
-	return r.sizes[key], r.sizes[key] != unknownSize
-}
+// HasSize reports whether some command shows the size of a key's value.
+func (r *Recording) HasSize(key int) bool { return r.usage[key].size != unknownSize }
 
 // Read reads and validates the recording at path. If format is empty, it is detected from
 // the first line. The substitutes map gives, for each unknown command, a similar command to
@@ -176,6 +175,7 @@ func (r *Recording) scan() error {
 	in := r.reader()
 	in.sum = sha256.New()
 	found := errorList{counts: map[string]int{}}
+	var keys []int
 	err := in.next()
 	for ; err != io.EOF; err = in.next() {
 		if err == nil && len(in.keys) > maxKeysPerOp {
@@ -190,14 +190,15 @@ func (r *Recording) scan() error {
 		r.Commands++
 		r.HasTTL = r.HasTTL || in.ttl > 0
 		in.command.count++
+		keys = keys[:0]
 		for _, name := range in.keys {
-			switch key := r.keys.add(name); {
-			case key == len(r.sizes):
-				r.sizes = append(r.sizes, in.storedSize())
-			case r.sizes[key] == unknownSize:
-				r.sizes[key] = in.storedSize()
+			key := r.keys.add(name)
+			if key == len(r.usage) {
+				r.usage = append(r.usage, usage{size: unknownSize})
 			}
+			keys = append(keys, key)
 		}
+		r.observe(&in.entry, keys)
 	}
 	if errs := found.errors(); len(errs) > 0 {
 		return errs

@@ -35,7 +35,7 @@ func playAll(t testing.TB, path string) (*Recording, string) {
 		t.Fatal(err)
 	}
 	var b strings.Builder
-	p := r.Play(100)
+	p := r.Play(Assumptions{ValueBytes: 100})
 	for p.Next() {
 		fmt.Fprintf(&b, "%v %v", p.At, p.Command.Command)
 		for _, key := range p.Keys {
@@ -66,11 +66,11 @@ func TestRealMonitorOutput(t *testing.T) {
 235.135ms DEL "a" "b" 0
 278.73ms INCR "n" 0
 303.867ms SET "n" 2
-331.037ms HSET "h" 6
-357.533ms HGETALL "h" 6
-379.308ms ZADD "z" 2
-404.489ms XADD "st" 3
-431.985ms XREAD "st" 3
+331.037ms HSET "h" 0
+357.533ms HGETALL "h" 0
+379.308ms ZADD "z" 1
+404.489ms XADD "st" 0
+431.985ms XREAD "st" 0
 484.392ms GET "é" 100
 535.077ms GET "a" 2
 571.597ms PUBLISH "ch" 3
@@ -145,7 +145,7 @@ func TestCSV(t *testing.T) {
 	if got != want || r.Format != CSV || r.Truncated {
 		t.Errorf("format %s, truncated %v, got\n%swant\n%s", r.Format, r.Truncated, got, want)
 	}
-	if bytes, known := r.InitialSize(2); !known || bytes != 30 {
+	if bytes, known := r.usage[2].size, r.HasSize(2); !known || bytes != 30 {
 		t.Errorf("initial size of d = %d bytes, want 30", bytes)
 	}
 }
@@ -271,14 +271,14 @@ func TestFileChanges(t *testing.T) {
 	if err := os.WriteFile(path, []byte("time,command,key\n1,get,b\n2,get,a\n"), 0o666); err != nil {
 		t.Fatal(err)
 	}
-	p := r.Play(0)
+	p := r.Play(Assumptions{})
 	if p.Next() || !strings.Contains(fmt.Sprint(p.Err()), path+": the file has changed since it was checked") {
 		t.Errorf("replaying a modified file: got error %v", p.Err())
 	}
 	if err := os.Remove(path); err != nil {
 		t.Fatal(err)
 	}
-	if p := r.Play(0); p.Next() || !errors.As(p.Err(), new(*Error)) {
+	if p := r.Play(Assumptions{}); p.Next() || !errors.As(p.Err(), new(*Error)) {
 		t.Errorf("replaying a removed file: got error %v", p.Err())
 	}
 }
@@ -303,7 +303,7 @@ func TestMemoryGrowsWithKeys(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	p, n := r.Play(0), 0
+	p, n := r.Play(Assumptions{}), 0
 	for p.Next() {
 		n++
 	}
@@ -362,7 +362,7 @@ func FuzzRead(f *testing.F) {
 			}
 			return
 		}
-		p, n, last := r.Play(100), 0, time.Duration(0)
+		p, n, last := r.Play(Assumptions{ValueBytes: 100}), 0, time.Duration(0)
 		for ; p.Next(); n++ {
 			if p.At < last || len(p.Keys) == 0 {
 				t.Fatalf("command %d at %v, after %v, with %d keys", n, p.At, last, len(p.Keys))
@@ -380,7 +380,7 @@ func BenchmarkPlay(b *testing.B) {
 	if err != nil {
 		b.Fatal(err)
 	}
-	p := r.Play(0)
+	p := r.Play(Assumptions{})
 	for b.Loop() {
 		if !p.Next() {
 			p.Restart()

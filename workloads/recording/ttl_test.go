@@ -32,7 +32,7 @@ func TestTTLs(t *testing.T) {
 	want := []time.Duration{10000 * ms, 0, 10 * ms, 500 * ms, 3000 * ms, 3 * ms, 4000 * ms, 1500 * ms, 1, math.MaxInt64,
 		0, math.MaxInt64, 2000 * ms}
 	var got []time.Duration
-	for p := r.Play(0); p.Next(); {
+	for p := r.Play(Assumptions{}); p.Next(); {
 		got = append(got, p.TTL)
 	}
 	if !slices.Equal(got, want) || !r.HasTTL {
@@ -43,7 +43,7 @@ func TestTTLs(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	p := r.Play(0)
+	p := r.Play(Assumptions{})
 	for i, want := range []Command{{Command: wire.SETEX, TTL: time.Minute}, {Command: wire.SET}, {Command: wire.GET},
 		{Command: wire.EXPIRE, TTL: 500 * ms}} {
 		if p.Next(); p.Command.Command != want.Command || p.TTL != want.TTL {

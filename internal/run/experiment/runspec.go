@@ -107,6 +107,7 @@ func newRunSpec(s scenario.Strategy, wanted []result.Quantity, cache *workloads.
 	var owners []int
 	p.keySets, owners = p.describeKeySets()
 	p.buildKeyTables(owners, count)
+	p.addGrowth()
 	p.keys.Integers, p.keys.Permanent = p.smallIntegers(), p.counterKeys()
 	p.poolSizes, err = usualPoolSizes(&s.Settings, cache)
 	return p, err
@@ -239,7 +240,12 @@ func (p *runSpec) missingKeys(seed uint64) (keys []wire.Key) {
 			}
 		}
 	}
-	return keys
+	if p.keys.Missing == nil {
+		return keys
+	}
+	keys = append(keys, p.keys.Missing...)
+	slices.Sort(keys)
+	return slices.Compact(keys)
 }
 
 // expireAt returns the initial expiration time of each key, or nil if no workload sets
@@ -472,6 +478,7 @@ func (p *runSpec) assemble(seed uint64, dumps []cluster.Dump, f *foresight) (cl 
 		c.WriteTTLs[i*workloads.MaxLoads] = w.Spec.TTL
 		for _, l := range w.Loads(seed, i*workloads.MaxLoads, w.First) {
 			d := newDemand(l, s.Workloads[i], splitter)
+			d.Batch.KeepsAtomic = w.Spec.Recording != nil && s.Cluster.Kind != scenario.KindClientSharded
 			d.KeyLenDelta, d.Pooled = extraKeyBytes(w.Keys()), l.Workers > 0 && p.needsWorkerConnections()
 			d.Cache = cache.Scope{Config: s.Workloads[i].Cache, FirstKey: w.First, Keys: w.Keys().Len()}
 			c.Workloads = append(c.Workloads, d)

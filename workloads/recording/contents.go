@@ -1,0 +1,169 @@
+package recording
+
+import (
+	"math"
+	"time"
+
+	"hotslot/sim/wire"
+)
+
+// A recording shows commands, but not the data that they found. This file infers what each key holds.
+
+// Assumptions holds what a scenario says about the data from before a recording.
+type Assumptions struct {
+	ValueBytes uint32 // size of a value or an element that the recording does not show
+	Elements   uint32 // initial length of every collection, or 0 to infer it
+	// Grows is true if every member that a write names is new, false if no key changes its size, and nil if the
+	// recording decides.
+	Grows *bool
+}
+
+// Contents describes the value of a key.
+type Contents struct {
+	Type      string // a name from the TYPE command, or "" if no command shows it
+	Elements  uint32 // 0 for a string, and for a collection of unknown length
+	Bytes     uint32 // size of the string, or of all elements
+	Resizes   bool   // the commands change its size
+	IsMissing bool   // the key has yet to be created
+}
+
+// A usage summarizes the commands on one key in a whole recording.
+type usage struct {
+	size     uint32       // of the first known value or element, or unknownSize
+	existing uint32       // elements that reads have asked for before the first write; 1 for a string
+	typedBy  wire.Command // the first command that needs a type, if isTyped
+
+	isUsed    bool
+	isResult  bool // its first command stores a result or another key in it
+	isTyped   bool
+	isWritten bool // a command has created or deleted it
+	grows     bool
+	shrinks   bool // it is also trimmed, deleted or given a TTL
+	isSized   bool // the file states the size of the whole collection
+}
+
+// observe adds e, which has the given keys, to their usage.
+func (r *Recording) observe(e *entry, keys []int) {
+	c := e.as
+	for i, key := range keys {
+		if u := &r.usage[key]; !u.isUsed {
+			u.isUsed = true
+			u.isResult = i == 1 && transfers(c, keys) || i == 0 && c.Creates() && c.CombinesKeys() && c.NeedsValues()
+		}
+	}
+	if transfers(c, keys) {
+		from, to := &r.usage[keys[0]], &r.usage[keys[1]]
+		if !to.isTyped {
+			to.typedBy, to.isTyped = from.typedBy, from.isTyped
+		}
+		if to.size == unknownSize {
+			to.size = from.size
+		}
+		to.grows = to.grows || from.grows
+		to.isWritten, to.shrinks = true, true
+		from.shrinks = from.shrinks || c.Renames()
+		return
+	}
+	for i, key := range keys {
+		u := &r.usage[key]
+		if !u.isTyped && c.ValueType() != "" && c.ValueType() != "any" {
+			u.typedBy, u.isTyped = c, true
+		}
+		if u.size == unknownSize {
+			u.size = e.storedSize()
+		}
+		isTarget := c.Creates() && (i > 0 || !c.Moves())
+		if !u.isWritten && !isTarget && (c.ReturnsValues() || c.Moves()) {
+			u.existing = max(u.existing, e.elements())
+		} else if !u.isWritten && u.existing > 0 && c.Adds() { // An application reads as much as it writes.
+			u.existing = max(u.existing, e.elements())
+		}
+		r.ReadsCollections = r.ReadsCollections || c.ReadsAll() && e.value == unknownSize || c.IsRanged() && u.grows
+		u.isWritten = u.isWritten || isTarget || c.Deletes()
+		u.grows = u.grows || c.MayLengthen()
+		u.shrinks = u.shrinks || c.Shrinks() || c.Deletes() || c.Trims() && e.count > 0 || e.ttl > 0
+		u.isSized = u.isSized || c.ReadsAll() && e.value != unknownSize
+	}
+}
+
+// transfers reports whether c gives the second of its keys the value of the first.
+func transfers(c wire.Command, keys []int) bool {
+	return (c.Renames() || c.Copies()) && len(keys) == 2 && keys[0] != keys[1]
+}
+
+// valueType returns [Contents.Type].
+func (u *usage) valueType() string {
+	if !u.isTyped {
+		return ""
+	}
+	return u.typedBy.ValueType()
+}
+
+// resizes returns [Contents.Resizes]. A collection of unknown length has as many elements as any command asks for.
+func (u *usage) resizes(a *Assumptions) bool {
+	if a.Grows != nil && !*a.Grows || u.isSized || !u.isTyped {
+		return false
+	}
+	return u.grows || u.shrinks && a.Elements > 0 && u.valueType() != "string"
+}
+
+// initial returns the contents of the key before the first command.
+func (u *usage) initial(a *Assumptions) Contents {
+	c := Contents{Type: u.valueType(), Bytes: u.size, Resizes: u.resizes(a)}
+	if c.Bytes == unknownSize {
+		c.Bytes = a.ValueBytes
+	}
+	switch {
+	case c.Type == "string":
+		if c.Resizes && u.existing == 0 {
+			c.Bytes = 0
+		}
+	case u.isSized:
+		c.Elements = a.Elements
+	case a.Elements > 0:
+		c.Elements, c.Bytes = a.Elements, product(a.Elements, max(c.Bytes, a.ValueBytes))
+	case c.Resizes:
+		c.Elements, c.Bytes = u.existing, product(u.existing, c.Bytes)
+	}
+	return c
+}
+
+// product returns a times b, or the largest size if that is less.
+func product(a, b uint32) uint32 { return uint32(min(uint64(a)*uint64(b), math.MaxUint32)) }
+
+// sum is like product.
+func sum(a, b uint32) uint32 { return uint32(min(uint64(a)+uint64(b), math.MaxUint32)) }
+
+// ContentsAt returns a function that gives the contents of each key just before the given time in the recording. It
+// returns an [*Error] if the file has changed.
+func (r *Recording) ContentsAt(at time.Duration, a Assumptions) (func(key int) Contents, error) {
+	p := r.Play(a)
+	for at > 0 && p.read() && p.At < at {
+		p.follow(&p.in.entry)
+	}
+	changed := make(map[int]Contents, len(p.tallies))
+	for key, t := range p.tallies {
+		changed[key] = t.Contents
+	}
+	return func(key int) Contents {
+		c, ok := changed[key]
+		if !ok {
+			c = r.usage[key].initial(&a)
+		}
+		c.IsMissing = c.Resizes && c.Elements == 0 && c.Bytes == 0 || !c.Resizes && r.usage[key].isResult && at == 0
+		return c
+	}, p.err
+}
+
+// HasEndlessKey reports whether the recording adds to some list or stream, but never shortens, deletes or expires it.
+// It cannot show that for other collections, in which a member that is new to the recording may have existed.
+func (r *Recording) HasEndlessKey() bool {
+	for i := range r.usage {
+		if u := &r.usage[i]; u.grows && !u.shrinks && isSequence(u.valueType()) {
+			return true
+		}
+	}
+	return false
+}
+
+func isSequence(valueType string) bool { return valueType == "list" || valueType == "stream" }
