@@ -46,6 +46,8 @@ var cautionFormats = map[result.RefKind]string{
 		"raise proto-max-bulk-len and client-query-buffer-limit on the target",
 	result.AppendRef: "APPEND does not grow the values of %s in a run, so real ones need more memory. " +
 		"To judge that, use RPUSH on a list",
+	result.EffectsRef: "%s runs a script or a command such as SUNIONSTORE, whose effect on memory depends on the " +
+		"values. A run has none, so state the size of its keys with elements or stored_size",
 	result.ScanRef: "KEYS in %s does not visit cluster.extra_data, so a real one blocks the node for longer. " +
 		"To judge that, give that data to a workload",
 	result.FreeRef: "the keys of %s expire after the run ends, and freeing one takes longer than a limit on " +

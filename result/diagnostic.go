@@ -176,7 +176,8 @@ const (
 	LoadingRef   RefKind = "loading"   // the reads from the named replica until it has synced
 	HandshakeRef RefKind = "handshake" // the TLS handshakes in a failover; its name is the number of processes
 	RestoreRef   RefKind = "restore"   // the limit on the size of the named workload's migrated keys
-	AppendRef    RefKind = "append"    // the growth of the named workload's strings
+	AppendRef    RefKind = "append"    // the growth of the named workload's strings; only from version 1.0
+	EffectsRef   RefKind = "effects"   // the data that the named workload's commands compute from values
 	ScanRef      RefKind = "scan"      // the keys of cluster.extra_data that the named workload would visit
 	FreeRef      RefKind = "free"      // the freeing of the named job's keys when they expire
 )

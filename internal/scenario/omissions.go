@@ -144,10 +144,8 @@ func (s *Settings) UnpaidHandshakes() time.Duration {
 // MayCrossSlots reports whether the real commands of w use several keys without a hash tag, whereas a run lets one
 // key stand for them all.
 func (s *Settings) MayCrossSlots(w *Workload) bool {
-	combinesKeys := func(c wire.Command) bool {
-		return c.Moves() || c.Renames() || c.IsMultiKey() && c.Complexity() == wire.Linear
-	}
-	return s.LacksQueueTag(w) || w.BatchSize() == 1 && slices.ContainsFunc(w.Sent(), combinesKeys) && s.lacksTag(w)
+	combinesKeys := slices.ContainsFunc(w.Sent(), wire.Command.CombinesKeys)
+	return s.LacksQueueTag(w) || w.BatchSize() == 1 && combinesKeys && s.lacksTag(w)
 }
 
 // lacksTag reports whether the cluster has slots, and some key of w has no hash tag.

@@ -100,8 +100,8 @@ func (p *runSpec) workloadCautions(m *collect.Run, i int, c result.Condition) (k
 		kinds = append(kinds, result.RestoreRef)
 	}
 	isAboutMemory := c.Quantity.Topic == metric.AboutMemory || c.Quantity.Topic == metric.AboutContainer
-	if isAboutMemory && slices.ContainsFunc(w.Executed(), wire.Command.Appends) {
-		kinds = append(kinds, result.AppendRef)
+	if isAboutMemory && w.HasUnknownEffects() {
+		kinds = append(kinds, result.EffectsRef)
 	}
 	if c.Quantity.IsLatency() && s.Cluster.ExtraData > 0 && slices.ContainsFunc(w.Executed(), visitsAllKeys) {
 		kinds = append(kinds, result.ScanRef)
