@@ -77,8 +77,7 @@ func (w *Workload) consumerLoad(o sourceBase, producer int) Load {
 		Consumers:    pool.size,
 		BlockTimeout: w.spec.BlockTimeout,
 		Name:         w.spec.ConsumerGroup,
-		FirstKey:     o.firstKey,
-		Keys:         w.keys.Len(),
+		Keys:         wire.ConsecutiveKeys(o.firstKey, w.keys.Len()),
 		Workload:     o.load,
 		Producer:     producer,
 	}
@@ -119,5 +118,5 @@ func (s *consumerSource) Keys(op wire.Op, buf []wire.KeyRef) []wire.KeyRef {
 
 // queueOf returns the key index of a consumer's ith queue.
 func (s *consumerSource) queueOf(consumer, i int) int {
-	return int((int64(consumer)*int64(s.perConsumer) + int64(i)) % int64(s.group.Keys))
+	return int((int64(consumer)*int64(s.perConsumer) + int64(i)) % int64(s.keys.Len()))
 }

@@ -90,8 +90,7 @@ func (s selection) normalized(keys int) selection {
 	return n
 }
 
-// HasSameKeys reports whether s and other state their keys in the same way. Only then does a run give them one set of
-// keys, in which each sees the writes of the other.
+// HasSameKeys reports whether s and other state their keys in the same way.
 func (s *Spec) HasSameKeys(other *Spec) bool {
 	hasSameNames := s.Recording == other.Recording && s.pattern() == other.pattern() &&
 		slices.Equal(s.KeyList, other.KeyList) && slices.Equal(s.Fields, other.Fields)
@@ -103,6 +102,33 @@ func (s *Spec) HasSameKeys(other *Spec) bool {
 func (s *Spec) Overlaps(other *Spec) bool {
 	common, err := s.keysAmong(other, selection{leading: math.MaxInt})
 	return err != nil || !common.isEmpty()
+}
+
+// IsKeptApartFrom reports whether s and other have keys in common, which a run treats as different keys.
+func (s *Spec) IsKeptApartFrom(other *Spec) bool {
+	if s.HasSameKeys(other) {
+		return false
+	}
+	return (s.Overlaps(other) || s.reachesInto(other) || other.reachesInto(s)) && !s.SharesKeys(other)
+}
+
+// reachesInto reports whether the pattern of other has one of a few names from the pattern of s: the first ten, and
+// the first of each length. For example, "user:%d" and "user:%04d" have user:1000 in common.
+func (s *Spec) reachesInto(other *Spec) bool {
+	prefix, _, _ := strings.Cut(s.pattern(), "%")
+	otherPrefix, _, _ := strings.Cut(other.pattern(), "%")
+	startAlike := strings.HasPrefix(prefix, otherPrefix) || strings.HasPrefix(otherPrefix, prefix)
+	if !startAlike || s.literalNames() != nil || other.literalNames() != nil {
+		return false
+	}
+	for number := 0; number < s.fullCount(); number = max(number+1, product(number/10, 100)) {
+		for _, name := range s.namesOf(number) {
+			if _, ok := other.findInPattern(name); ok {
+				return true
+			}
+		}
+	}
+	return false
 }
 
 // keysAmong returns the keys of s that are among the selected keys of source, in no particular order.
@@ -201,6 +227,9 @@ func (s *Spec) finder() func(name string) (key int, ok bool) {
 // findInPattern is the result of [Spec.finder] if a pattern numbers the keys of s.
 func (s *Spec) findInPattern(name string) (key int, ok bool) {
 	const maxTries = 16 // bounds the work for a hostile name
+	if prefix, _, _ := strings.Cut(s.pattern(), "%"); !strings.HasPrefix(name, prefix) {
+		return 0, false
+	}
 	varying := name
 	if parts, _ := parsePattern(s.pattern()); parts != nil { // Its own text may have digits next to the number.
 		varying = strings.TrimSuffix(strings.TrimPrefix(name, parts[0].text), parts[len(parts)-1].text)

@@ -50,8 +50,24 @@ func (s selection) has(key int) bool { return s.before(key+1) > s.before(key) }
 
 func (s selection) isEmpty() bool { return s.leading == 0 && len(s.others) == 0 }
 
-// layout returns the layout that s states, or has from [Spec.Follow].
+// layout returns the layout of the simulated keys of s.
 func (s Spec) layout() layout {
+	l := s.fullLayout()
+	if s.Sample == 0 || l.leading == math.MaxInt {
+		return l
+	}
+	fields, strata := max(1, len(s.Fields)), s.strata()
+	exact := strata.exact() * fields
+	if l.leading > exact {
+		l.leading = strata.simulatedBelow(l.leading/fields) * fields
+	}
+	named, _ := slices.BinarySearch(l.others, exact)
+	l.others = l.others[:named]
+	return l
+}
+
+// fullLayout returns the layout that s states, or has from [Spec.Follow].
+func (s *Spec) fullLayout() layout {
 	if s.followed != nil {
 		return *s.followed
 	}
@@ -133,13 +149,6 @@ func (s *Spec) shardsOfEveryKey() int {
 // shards. It applies to workloads with a key pattern or a key list.
 func (s Spec) StoredKeys() int { return s.layout().total(product(s.count(), max(1, len(s.Fields)))) }
 
-// SampleWeight returns the number of keys that each simulated key stands for on average, which is 1 without a sample.
-func (s Spec) SampleWeight() float64 {
-	simulated := s.StoredKeys()
-	s.Sample = 0
-	return float64(s.StoredKeys()) / float64(simulated)
-}
-
 // total returns the number of keys including copies, saturating at math.MaxInt.
 func (l layout) total(keys int) int {
 	copied := l.before(keys)
@@ -181,6 +190,7 @@ func (s Spec) FirstParts(primaries int) (key string, parts []string) {
 	if s.layout().perKey == 1 {
 		return "", nil
 	}
+	s.Sample = 0
 	n, err := s.names(primaries)
 	if err != nil {
 		return "", nil // Build reports it.
@@ -203,7 +213,7 @@ func (s Spec) FirstParts(primaries int) (key string, parts []string) {
 
 // PartsOf is like [Spec.FirstParts] for the named key. It returns nil unless s splits or copies that key.
 func (s *Spec) PartsOf(name string, primaries int) []string {
-	l := s.layout()
+	l := s.fullLayout()
 	if l.perKey == 1 {
 		return nil
 	}

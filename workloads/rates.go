@@ -24,7 +24,7 @@ func (defaults) addKeyRates(w *Workload, rates []float64, opsPerSecond float64, 
 			continue
 		}
 		if popularity == nil { // sequential
-			popularity = newPiecewise(point{s.count(), 1})
+			popularity = s.evenSampler()
 		}
 		perField := float64(float64(opsPerSecond*share.Share)*float64(s.BatchSize())) / float64(fields)
 		usesAllCopies := s.usesAllCopies(command)
@@ -90,17 +90,32 @@ func (w weightedTags) eachRange(yield rangeFunc) {
 	})
 }
 
-func (f foldedSampler) eachRange(yield rangeFunc) {
-	everywhere := 0.0
-	f.all.eachRange(func(first, end int, each float64) {
-		everywhere += float64(each * float64(max(0, end-max(first, f.count))))
-		yield(min(first, f.count), min(end, f.count), each)
+func (s stratifiedTags) eachRange(yield rangeFunc) {
+	density := make([]float64, s.count)
+	s.even.eachRange(func(first, end int, each float64) {
+		for number := first; number < end; number++ {
+			density[number] += float64(each * float64(s.count))
+		}
 	})
-	yield(0, f.count, everywhere/float64(f.count))
+	s.weightedTags.eachRange(func(number, end int, each float64) { yield(number, end, float64(each*density[number])) })
+}
+
+func (f foldedSampler) eachRange(yield rangeFunc) {
+	for _, s := range f.strata {
+		simulated := func(number int) int { return s.offset + min(max(0, number-s.first), s.sample) }
+		everywhere := 0.0
+		f.all.eachRange(func(first, end int, each float64) {
+			everywhere += float64(each * float64(max(0, min(end, s.end)-max(first, s.first+s.sample))))
+			yield(simulated(first), simulated(end), each)
+		})
+		yield(s.offset, s.offset+s.sample, everywhere/float64(s.sample))
+	}
 }
 
 func (t truncatedZipf) eachRange(yield rangeFunc) {
 	head := probability(0, t.headBound)
 	t.head.eachRange(func(first, end int, each float64) { yield(first, end, float64(head*each)) })
-	yield(0, int(t.count), (1-head)/float64(t.count))
+	for _, tail := range t.tails {
+		yield(tail.offset, tail.offset+tail.sample, (1-head)*tail.share/float64(tail.sample))
+	}
 }

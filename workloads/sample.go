@@ -3,33 +3,21 @@ package workloads
 import (
 	"math"
 	"math/bits"
+	"slices"
 
 	"hotslot/sim"
 	"hotslot/sim/wire"
 )
 
-// SampleKeys is the most keys simulated when a keyspace is sampled, about 61 per slot.
+// SampleKeys is the most keys simulated when a range of keys is sampled, about 61 per slot.
 const SampleKeys = 1_000_000
 
-// SampleSize returns the value of [Spec.Sample] that leaves the given number of keys, up to [SampleKeys].
-// It returns 0 if the workload has no more keys than that, or if the first keys would not be representative, because
-// the sample would miss some tags or weights, or be smaller than a batch.
-func (s *Spec) SampleSize(keys int) int {
-	fields := max(1, len(s.Fields))
-	needed := max(s.Tags.Count, s.BatchSize()/fields, len(s.Weights))
-	if s.BatchesByTag() {
-		needed = max(needed, s.Tags.Count*s.BatchSize()/fields)
-	}
-	if numbers := max(1, min(keys, SampleKeys)/fields); product(s.Count, fields) > keys && needed <= numbers {
-		return numbers
-	}
-	return 0
-}
+// scrambledKind is the [Popularity.Kind] whose hot keys can have any number.
+const scrambledKind = "scrambled-zipf"
 
 // ScramblesKeys reports whether the number of keys decides which of them are hot, so that a sample has other hot keys.
 func (s *Spec) ScramblesKeys() bool {
-	const scrambled = "scrambled-zipf"
-	return s.Popularity.Kind == scrambled || s.WritePopularity != nil && s.WritePopularity.Kind == scrambled
+	return s.Popularity.Kind == scrambledKind || s.WritePopularity != nil && s.WritePopularity.Kind == scrambledKind
 }
 
 // sampler returns a sampler that draws from the simulated keys with popularity p. If the
@@ -40,17 +28,50 @@ func (s Spec) sampler(p Popularity, cache *Cache) sampler {
 		return newWeighted(s.Weights, len(s.Weights))
 	}
 	if len(s.TagWeights) > 0 {
-		return weightedTags{newWeighted(s.TagWeights, s.Tags.Count), s.Tags.Count, s.count()}
+		tags := weightedTags{newWeighted(s.TagWeights, s.Tags.Count), s.Tags.Count, s.count()}
+		if len(s.strata()) > 1 {
+			return stratifiedTags{tags, s.evenSampler()}
+		}
+		return tags
 	}
-	sampled := p.sampler(s.count(), cache)
-	if s.Sample == 0 || sampled == nil {
-		return sampled
+	if s.Sample == 0 {
+		return p.sampler(s.count(), cache)
 	}
-	if _, small := sampled.(*piecewise); small {
-		return foldedSampler{p.sampler(s.Count, cache), s.Sample}
+	strata := s.strata()
+	first := slices.IndexFunc(strata, stratum.isSampled)
+	ranks := strata[first].first + strata[first].sample
+	switch head := p.sampler(ranks, cache); head.(type) {
+	case nil:
+		return nil
+	case *piecewise:
+		return foldedSampler{p.sampler(s.Count, cache), strata}
+	default:
+		weight := (1 << 64) / float64(cache.zipfTable(zipfParams{ranks, p.Theta}).bounds[0]) // rank 0 has weight 1
+		return newTruncatedZipf(head, weight, strata[first:], p.Theta)
 	}
-	head := (1 << 64) / float64(cache.zipfTable(zipfParams{s.Sample, p.Theta}).bounds[0]) // rank 0 has weight 1
-	return truncatedZipf{sampled, fixedPoint(head / (head + zipfWeight(s.Sample, s.Count, p.Theta))), uint64(s.Sample)}
+}
+
+// evenSampler returns a sampler that gives all keys of s the same traffic, whether or not they are simulated.
+func (s *Spec) evenSampler() sampler {
+	if strata := s.strata(); len(strata) > 1 {
+		return foldedSampler{newPiecewise(point{s.Count, 1}), strata}
+	}
+	return newPiecewise(point{s.count(), 1})
+}
+
+// stratifiedTags is like weightedTags if the simulated numbers stand for different numbers of keys.
+type stratifiedTags struct {
+	weightedTags
+	even sampler
+}
+
+func (s stratifiedTags) number(draw uint64) int {
+	near := s.even.number(sim.Mix(draw))
+	number := near - near%s.tags + s.tag.number(draw)
+	if number >= s.count {
+		number -= s.tags
+	}
+	return number
 }
 
 // zipfWeight approximates the total weight of the ranks in [first, end) by an integral. It
@@ -63,32 +84,59 @@ func zipfWeight(first, end int, theta float64) float64 {
 	return (sim.Pow(to, 1-theta) - sim.Pow(from, 1-theta)) / (1 - theta)
 }
 
-// foldedSampler draws from the full keyspace. The traffic of the numbers beyond the sample is spread evenly over it.
+// foldedSampler draws from the full keyspace. The traffic of the numbers beyond the sample of a stratum is spread
+// evenly over that sample.
 type foldedSampler struct {
-	all   sampler
-	count int
+	all    sampler
+	strata strata
 }
 
 func (f foldedSampler) number(draw uint64) int {
-	if n := f.all.number(draw); n < f.count {
-		return n
+	n := f.all.number(draw)
+	s := f.strata.of(n)
+	if n-s.first < s.sample {
+		return s.offset + n - s.first
 	}
-	return sim.Below(sim.Mix(draw), f.count)
+	return s.offset + sim.Below(sim.Mix(draw), s.sample)
 }
 
 // truncatedZipf is a Zipf sampler with a table for the first ranks only. The traffic of all
-// later ranks is spread evenly over the sample.
+// later ranks is spread evenly over the sample of their stratum.
 type truncatedZipf struct {
 	head      sampler
 	headBound uint64 // draws below this bound use the table for the first ranks
-	count     uint64
+	tails     []zipfTail
+}
+
+// A zipfTail holds the ranks of a stratum that are not in the table.
+type zipfTail struct {
+	stratum
+	share float64 // of the traffic of all tails
+	bound uint64  // of its draws; ignored for the last tail
+}
+
+// newTruncatedZipf extends head, which has the given weight and ends with the sample of the first of the strata.
+func newTruncatedZipf(head sampler, weight float64, later strata, theta float64) truncatedZipf {
+	ranks := later[0].first + later[0].sample
+	rest := zipfWeight(ranks, later.end(), theta)
+	t := truncatedZipf{head: head, headBound: fixedPoint(weight / (weight + rest))}
+	for _, s := range later {
+		share := zipfWeight(max(ranks, s.first), s.end, theta) / rest
+		bound := fixedPoint((weight + zipfWeight(ranks, s.end, theta)) / (weight + rest))
+		t.tails = append(t.tails, zipfTail{s, share, bound})
+	}
+	return t
 }
 
 func (t truncatedZipf) number(draw uint64) int {
-	if draw >= t.headBound {
-		return int(draw % t.count)
+	if draw < t.headBound {
+		return t.head.number(t.stretch(draw))
 	}
-	return t.head.number(t.stretch(draw))
+	tails := t.tails
+	for len(tails) > 1 && draw >= tails[0].bound {
+		tails = tails[1:]
+	}
+	return tails[0].offset + int(draw%uint64(tails[0].sample))
 }
 
 // stretch maps a draw below headBound to the whole range of draws.

@@ -116,7 +116,8 @@ type Spec struct {
 
 	IndependentShards bool `toml:"independent_shards" about:"every operation uses only one of a key's shards, as in a rate limiter whose shards each enforce a share of the limit"`
 
-	followed *layout // see [Spec.Follow]; nil if the settings above decide
+	followed   *layout // see [Spec.Follow]; nil if the settings above decide
+	stratified strata  // see [Family.Sample]; nil if one sample stands for all keys
 }
 
 // StoredBytes returns the size of a key's stored value in bytes.

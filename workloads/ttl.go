@@ -59,19 +59,19 @@ func (s *Spec) HasTTL() bool {
 	return s.TTL != (sim.Distribution{}) || s.Recording != nil && s.Recording.HasTTL
 }
 
-// InitialExpiries sets expiries[i] to the time at which key i expires, for keys that exist at the
+// InitialExpiry returns a function that gives the time at which a key expires, if it exists at the
 // start of a run. It assumes a steady state, in which each key is at a uniformly random
-// point in its lifetime. If the spec has no TTL, a replay leaves expiries unchanged, since a
+// point in its lifetime. It returns nil if the spec has no TTL, even for a replay, since a
 // recording does not show the TTLs of existing keys.
-func (w *Workload) InitialExpiries(seed uint64, load int, expiries []sim.Time) {
+func (w *Workload) InitialExpiry(seed uint64, load int) func(key int) sim.Time {
 	if w.ttl == nil {
-		return
+		return nil
 	}
 	ttl := sim.NewStream(seed, "workload/lifetime-before").Sub(load)
 	remaining := sim.NewStream(seed, "workload/left").Sub(load)
 	lengthBiased := w.spec.TTL.LengthBiased()
-	for key := range w.keys.Len() {
+	return func(key int) sim.Time {
 		lifetime := int(max(1, lengthBiased(ttl.At(uint64(key)))))
-		expiries[key] = sim.Time(1 + sim.Below(remaining.At(uint64(key)), lifetime))
+		return sim.Time(1 + sim.Below(remaining.At(uint64(key)), lifetime))
 	}
 }

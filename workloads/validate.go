@@ -145,7 +145,7 @@ func checkAtMost(what string, n, limit int) error {
 func product(factors ...int) int {
 	p := 1
 	for _, f := range factors {
-		if p > math.MaxInt/f {
+		if p > math.MaxInt/max(1, f) {
 			return math.MaxInt
 		}
 		p *= f

@@ -17,6 +17,11 @@
 // The [Kind] of a workload determines which settings it accepts and which operations it
 // generates. [Kinds] lists them.
 //
+// # Shared keys
+//
+// Each workload indexes its own keys. [Divide] finds those that several workloads name, and [AssignIDs] gives
+// every key one ID for the whole run.
+//
 // # Key popularity
 //
 // A [Popularity] is either a standard distribution, such as uniform, Zipf or a hot set, or

@@ -238,9 +238,10 @@ func (s *Settings) sampleApplications() {
 		s.CachesValues() || s.Proxy.Cache.Enabled() || s.Origin.Enabled() {
 		return
 	}
-	for i := range s.Workloads {
-		if w := &s.Workloads[i]; s.ApplicationOf(w.Name) != nil {
-			w.Sample = cmp.Or(w.SampleSize(application.SampleKeys), w.Sample)
+	isStated := func(spec *workloads.Spec) bool { return s.ApplicationOf(spec.Name) == nil }
+	for _, family := range workloads.Families(s.specs()) {
+		if !slices.ContainsFunc(family.Specs, isStated) {
+			family.Sample(application.SampleKeys)
 		}
 	}
 }

@@ -242,7 +242,7 @@ func isScripted(c wire.Command) bool { return c.Complexity() == wire.Scripted }
 func inferCollections(all []Workload, gossip bool) {
 	for i := range all {
 		w := &all[i]
-		group := sharingKeys(all, w)
+		group := withSameKeys(all, w)
 		var commands []wire.Command
 		for _, o := range group {
 			commands = append(commands, o.Executed()...)
@@ -274,8 +274,8 @@ func inferCollections(all []Workload, gossip bool) {
 	}
 }
 
-// sharingKeys returns w, which is an element of all, and the other workloads that have the same keys.
-func sharingKeys(all []Workload, w *Workload) (group []*Workload) {
+// withSameKeys returns w, which is an element of all, and the other workloads that have the same keys.
+func withSameKeys(all []Workload, w *Workload) (group []*Workload) {
 	for i := range all {
 		if other := &all[i]; other == w || other.sameKeys(w) {
 			group = append(group, other)
@@ -314,9 +314,14 @@ func (w *Workload) Resizes() bool {
 const maxLCSBytes = 11_585
 
 // collectionNotes returns notes on collections whose size is not what workload i suggests.
-func (s *Settings) collectionNotes(i int) (notes []string) {
+func (s *Settings) collectionNotes(i int, ranges []KeyRange) (notes []string) {
 	w := &s.Workloads[i]
-	owner := s.Owner(sharingKeys(s.Workloads, w))
+	owner, most := w, 0 // of its largest range
+	for _, r := range ranges {
+		if keys := r.group[0].usage.Keys; r.has(w) && keys > most {
+			owner, most = r.Contents, keys
+		}
+	}
 	note := func(format string, args ...any) {
 		notes = append(notes, "workload."+w.Name+": "+fmt.Sprintf(format, args...))
 	}
@@ -336,15 +341,10 @@ func (s *Settings) collectionNotes(i int) (notes []string) {
 		o := &s.Workloads[j]
 		if (o.collectionType() != "" || w.collectionType() != "") && o.isKeptApartFrom(w) {
 			note("it does not share collections with workload.%s, although some keys have the same name. "+
-				"Give both the same keys and count", o.Name)
+				"Give both the same key pattern", o.Name)
 		}
 	}
 	return notes
-}
-
-// isKeptApartFrom reports whether w and other have keys in common, which a run treats as different keys.
-func (w *Workload) isKeptApartFrom(other *Workload) bool {
-	return !w.sameKeys(other) && w.Overlaps(&other.Spec)
 }
 
 // commandNotes returns notes on the assumptions that a workload's commands run under.

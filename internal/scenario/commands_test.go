@@ -53,7 +53,9 @@ func TestCommandNotes(t *testing.T) {
 		{zset + b + `rate = "1/s", mix = { zunion = 1 } }`, ""},
 		{zset + b + `rate = "1/s", type = "zset", elements = 9, mix = { zcard = 1 } }`,
 			"start with 50 elements, not 9"},
-		{zset + "\n" + `workload.b = { kind = "keys", keys = ["k", "l"], rate = "1/s" }`, "does not share collections"},
+		{zset + "\n" + `workload.b = { kind = "keys", keys = ["k", "l"], rate = "1/s" }`, ""},
+		{`workload.a = { kind = "keys", keys = "k%d", count = 20, rate = "1/s", elements = 5, mix = { hget = 1 } }
+workload.b = { kind = "keys", keys = "k1%d", count = 5, rate = "1/s" }`, "does not share collections"},
 		{a + readers + " }" + b + readers + " }", `Set consumer_group = "b"`},
 		{a + readers + " }" + b + readers + `, consumer_group = "b" }` + writer, ""},
 		{zset + "\n" + `cluster = { kind = "client-sharded", replicas = 1 }`, "cluster.replicas: has no effect"},

@@ -24,8 +24,13 @@ func (s *Settings) Data() result.Data {
 	for _, a := range s.Applications {
 		d.Keyspaces = append(d.Keyspaces, s.recordedKeyspaces(a)...)
 	}
-	for _, group := range s.keyGroups() {
-		group = slices.DeleteFunc(group, func(w *Workload) bool {
+	unsampled := *s
+	unsampled.Workloads = slices.Clone(s.Workloads)
+	for _, spec := range unsampled.specs() {
+		spec.Sample = 0
+	}
+	for _, r := range unsampled.KeyRanges() {
+		group := slices.DeleteFunc(r.group, func(w user) bool {
 			return s.ApplicationOf(w.Name) != nil || !w.Kind.Accepts("keys") && w.Recording == nil
 		})
 		if len(group) > 0 {
@@ -92,7 +97,7 @@ func (s *Settings) recordedKeyspaces(a *Application) (all []result.Keyspace) {
 			k.Lifetime = min(lifetime, cmp.Or(ttl, lifetime))
 		}
 		if k.Lifetime > 0 && !recorded.IsGuess {
-			k.HitRatio = min(k.HitRatio, w.Popularity.HitRatio(w.Count, k.Reads*k.Lifetime))
+			k.HitRatio = min(k.HitRatio, w.Popularity.Bands(w.Count).HitRatio(k.Reads*k.Lifetime))
 		}
 		all = append(all, k)
 	}
@@ -105,15 +110,15 @@ type callRate struct {
 	rate float64
 }
 
-// callsOf returns the commands that w runs on its own keys, including those in its script.
-func (s *Settings) callsOf(w *Workload) (all []callRate) {
-	rate := s.PeakRate(w) * float64(w.BatchSize())
+// callsOf returns the commands that w runs on the keys of its range, including those in its script.
+func (s *Settings) callsOf(w user) (all []callRate) {
+	rate := s.PeakRate(w.Workload) * float64(w.BatchSize())
 	if rate > 0 {
-		rate *= s.MeanShareOfPeak(w)
+		rate *= s.MeanShareOfPeak(w.Workload)
 	}
 	for _, share := range w.NamedCommands() {
 		c, _ := w.Lookup(share.Command)
-		own := float64(rate * share.Share)
+		own := float64(rate * share.Share * w.usage.Share(c.Writes()))
 		if c.Complexity() != wire.Scripted || len(w.Script) == 0 {
 			all = append(all, callRate{c, own})
 			continue
@@ -182,61 +187,45 @@ func (t *keyTraffic) add(w *Workload, c callRate, size float64) {
 }
 
 // trafficOf totals the commands of workloads that share their keys.
-func (s *Settings) trafficOf(group ...*Workload) (t keyTraffic) {
-	owner := s.Owner(group)
+func (s *Settings) trafficOf(group ...user) (t keyTraffic) {
+	owner := s.contents(group)
 	for _, w := range group {
-		own := s.bytesPerKey(w)
+		own := s.bytesPerKey(w.Workload)
 		for _, c := range s.callsOf(w) {
 			size := own
 			if !c.Overwrites() && owner.PrefillRatio() > 0 { // The key keeps what it held at the start.
 				size = max(own, s.bytesPerKey(owner))
 			}
-			t.add(w, c, size)
+			t.add(w.Workload, c, size)
 		}
 	}
 	return t
 }
 
 // busiest returns the workload of group whose traffic has the highest rate by the given measure.
-func (s *Settings) busiest(group []*Workload, rate func(keyTraffic) float64) *Workload {
-	return slices.MaxFunc(group, func(a, b *Workload) int {
+func (s *Settings) busiest(group []user, rate func(keyTraffic) float64) user {
+	return slices.MaxFunc(group, func(a, b user) int {
 		return cmp.Compare(rate(s.trafficOf(a)), rate(s.trafficOf(b)))
 	})
 }
 
-// Owner returns the workload of group that decides what their common keys hold at the start. Of those that state a
-// size, it is the one with the most elements, and then with the largest values.
-func (s *Settings) Owner(group []*Workload) *Workload {
-	return slices.MaxFunc(group, func(a, b *Workload) int {
-		switch {
-		case a.StatesSize == b.StatesSize:
-			return cmp.Or(cmp.Compare(a.Elements, b.Elements), cmp.Compare(s.bytesPerKey(a), s.bytesPerKey(b)))
-		case a.StatesSize:
-			return 1
-		}
-		return -1
-	})
-}
-
-// KeySet describes the keys that the workloads of group have in common, except for their numbers.
-func (s *Settings) KeySet(group []*Workload) cluster.KeySet {
-	owner := s.Owner(group)
+// keySet describes the keys that the workloads of group have in common, except for their numbers.
+func (s *Settings) keySet(group []user) cluster.KeySet {
+	owner := s.contents(group)
 	set := cluster.KeySet{Stated: owner.PrefillRatio()}
-	if owner.Sample > 0 {
+	if group[0].usage.Weight() > 1 {
 		writer := s.busiest(group, func(t keyTraffic) float64 { return t.creates })
-		writer.EachUnsampled(func(keys, share float64) {
+		writer.usage.EachUnsampled(func(keys, share float64) {
 			set.Others = append(set.Others, cache.Others{Keys: keys, Share: share})
 		})
 	}
-	var hasPrefill, hasSize, hasUnknownWrites bool
+	var hasSize, hasUnknownWrites bool
 	set.IsChannels = true
 	for _, w := range group {
 		set.IsChannels = set.IsChannels && !w.maySend(func(c wire.Command) bool { return !c.Publishes() })
-		writes := slices.ContainsFunc(w.Executed(), wire.Command.Writes)
+		// A purge keeps no key alive, so the other workloads still decide how many exist.
+		writes := slices.ContainsFunc(w.Executed(), func(c wire.Command) bool { return c.Writes() && !c.Deletes() })
 		isJob := !w.Every.IsZero()
-		if w.Prefill != nil && (!hasPrefill || *w.Prefill > set.Stated) {
-			set.Stated, hasPrefill = *w.Prefill, true
-		}
 		hasSize = hasSize || w.TotalSize > 0 || w.BasisName != ""
 		isRecorded := w.Recording != nil || s.ApplicationOf(w.Name) != nil
 		hasUnknownWrites = hasUnknownWrites || writes && isJob || isRecorded || w.Polls()
@@ -250,7 +239,7 @@ func (s *Settings) KeySet(group []*Workload) cluster.KeySet {
 	}
 	isCached := s.isLoadedFromOrigin(owner)
 	switch {
-	case hasPrefill || owner.Resizes():
+	case owner.Prefill != nil || owner.Resizes():
 	case isCached:
 		set.Settles = s.Origin.Warm == nil && s.Origin.FillTime == 0
 	default:
@@ -271,13 +260,13 @@ func (s *Settings) isLoadedFromOrigin(w *Workload) bool {
 
 // maxCollectionBytes returns the mean size at which the collections of group stop growing, because they are trimmed
 // or expire. It returns 0 if they do not stop.
-func (s *Settings) maxCollectionBytes(group []*Workload) float64 {
+func (s *Settings) maxCollectionBytes(group []user) float64 {
 	const endless = 1e9 // elements
 	t := s.trafficOf(group...)
-	writer := *s.busiest(group, func(t keyTraffic) float64 { return t.creates })
+	writer := s.busiest(group, func(t keyTraffic) float64 { return t.creates })
 	length := cmp.Or(float64(t.maxLength), endless)
 	if t.timed > 0 {
-		renewals := writer.Popularity.Renewals(countOf(writer), t.keySeconds)
+		renewals := writer.usage.Bands().Renewals(t.keySeconds)
 		if len(writer.Script) == 0 { // A collection also grows until some command gives it its first TTL.
 			renewals++
 		}
@@ -286,16 +275,17 @@ func (s *Settings) maxCollectionBytes(group []*Workload) float64 {
 	if length == endless {
 		return 0
 	}
-	writer.Elements = max(1, int(length))
-	return s.bytesPerKey(&writer) * length / float64(writer.Elements)
+	full := *writer.Workload
+	full.Elements = max(1, int(length))
+	return s.bytesPerKey(&full) * length / float64(full.Elements)
 }
 
 // addedBytes returns [cluster.KeySet.AddedBytes] for the collections of group.
-func (s *Settings) addedBytes(group []*Workload) float64 {
+func (s *Settings) addedBytes(group []user) float64 {
 	const many = 3000 // elements, which dwarf the overhead of the key and leave a hash table typically full
 	var commands, bytes float64
 	for _, w := range group {
-		t, long := s.trafficOf(w), *w
+		t, long := s.trafficOf(w), *w.Workload
 		if t.removes || t.adds > 0 && w.IsClosedLoop() {
 			return 0
 		}
@@ -310,15 +300,15 @@ func (s *Settings) addedBytes(group []*Workload) float64 {
 }
 
 // effectOfTTLs returns the factor by which the strategy's TTLs change the keys that the writes of group keep alive.
-func (s *Settings) effectOfTTLs(group []*Workload) float64 {
-	if !slices.ContainsFunc(group, func(w *Workload) bool { return w.TTL != w.FormerTTL }) {
+func (s *Settings) effectOfTTLs(group []user) float64 {
+	if !slices.ContainsFunc(group, func(w user) bool { return w.TTL != w.FormerTTL }) {
 		return 1
 	}
-	var former []*Workload
+	var former []user
 	for _, w := range group {
-		earlier := *w
+		earlier := *w.Workload
 		earlier.TTL = w.FormerTTL
-		former = append(former, &earlier)
+		former = append(former, user{&earlier, w.usage})
 	}
 	before, _ := s.writtenKeys(former)
 	after, _ := s.writtenKeys(group)
@@ -328,20 +318,11 @@ func (s *Settings) effectOfTTLs(group []*Workload) float64 {
 	return after / before
 }
 
-// countOf returns the number of keys that w can use, whether or not they are sampled.
-func countOf(w Workload) int {
-	if w.Recording != nil {
-		return len(w.Recording.Names())
-	}
-	w.Sample = 0
-	return w.StoredKeys()
-}
-
 // writtenKeys estimates how many keys the writes of group keep alive, and the share of the writes that leave no TTL.
 // It is the arithmetic of [cache.Turnover] for the mean TTL and the popularity of the busiest writer.
-func (s *Settings) writtenKeys(group []*Workload) (keys, persistent float64) {
-	t, count := s.trafficOf(group...), countOf(*group[0])
-	hasTTL := slices.ContainsFunc(group, func(w *Workload) bool { return !w.TTL.IsZero() })
+func (s *Settings) writtenKeys(group []user) (keys, persistent float64) {
+	t, count := s.trafficOf(group...), group[0].usage.Keys
+	hasTTL := slices.ContainsFunc(group, func(w user) bool { return !w.TTL.IsZero() })
 	switch {
 	case !hasTTL || t.creates > 0 && !t.setsTTL:
 		persistent = 1
@@ -358,7 +339,7 @@ func (s *Settings) writtenKeys(group []*Workload) (keys, persistent float64) {
 		operations := (t.creates + t.deletes) * t.keySeconds / t.timed
 		live = min(float64(count), operations)
 		if !isSequential {
-			live = writer.Popularity.DistinctKeys(count, operations)
+			live = writer.usage.Bands().DistinctKeys(operations)
 		}
 	}
 	keys = float64(persistent*float64(count)) + float64((1-persistent)*live)
@@ -367,8 +348,8 @@ func (s *Settings) writtenKeys(group []*Workload) (keys, persistent float64) {
 
 // sharedKeyspace describes the keys that the workloads of group have in common. The sizes and TTLs of written keys
 // are those of the writers, weighted by their rates.
-func (s *Settings) sharedKeyspace(group []*Workload) result.Keyspace {
-	first, t := *s.Owner(group), s.trafficOf(group...)
+func (s *Settings) sharedKeyspace(group []user) result.Keyspace {
+	first, t := *s.contents(group), s.trafficOf(group...)
 	reader := s.busiest(group, func(t keyTraffic) float64 { return t.reads })
 	ttls := map[string]float64{}
 	for _, w := range group {
@@ -383,9 +364,9 @@ func (s *Settings) sharedKeyspace(group []*Workload) result.Keyspace {
 	if t.timed > 0 {
 		first.TTL = sim.Constant(time.Duration(math.Round(t.keySeconds / t.timed * float64(time.Second))))
 	}
-	count, ttl := countOf(first), first.TTL.Mean().Seconds()
+	count, ttl := group[0].usage.Keys, first.TTL.Mean().Seconds()
 	written, persistent := s.writtenKeys(group)
-	set := s.KeySet(group)
+	set := s.keySet(group)
 	if set.Settles && (t.creates == 0 || s.Origin.Enabled()) { // The writes do not show how many keys exist.
 		set.Stated = 1
 	}
@@ -404,7 +385,7 @@ func (s *Settings) sharedKeyspace(group []*Workload) result.Keyspace {
 	case persistent == 1:
 		k.HitRatio, k.FillRatio = 1, 1
 	case t.creates > 0 || s.Origin.Enabled(): // Otherwise nothing replaces the keys that expire.
-		k.HitRatio, k.FillRatio = reader.Popularity.HitRatio(count, (t.reads+t.creates)*ttl), 1
+		k.HitRatio, k.FillRatio = reader.usage.Bands().HitRatio((t.reads+t.creates)*ttl), 1
 	}
 	return k
 }

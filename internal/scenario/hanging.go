@@ -103,7 +103,7 @@ func (s *Settings) affectedShare(e *fault.Event) float64 {
 func (s *Settings) rateTo(share float64) (rate float64) {
 	for i := range s.Workloads {
 		if w := &s.Workloads[i]; share > 0 && !w.IsClosedLoop() && !w.BuffersWrites() {
-			hottest := max(1/float64(w.maxSlots()), w.Popularity.HottestShare(countOf(*w)))
+			hottest := max(1/float64(w.maxSlots()), w.Popularity.HottestShare(w.AllKeys()))
 			rate += float64(s.meanRate(w) * min(1, max(share, hottest)*float64(w.BatchSize())))
 		}
 	}

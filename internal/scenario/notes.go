@@ -70,9 +70,10 @@ func (s *Settings) notes() (notes []string) {
 	run := s.Warmup + s.Duration
 	note := func(path, format string, args ...any) { notes = append(notes, s.timedNote(path, format, args...)) }
 	notes = s.nodeTypeNotes()
+	ranges := s.KeyRanges()
 	for i := range s.Workloads {
 		if s.ApplicationOf(s.Workloads[i].Name) == nil { // Otherwise, the user did not write its settings.
-			notes = append(notes, s.workloadNotes(i)...)
+			notes = append(notes, s.workloadNotes(i, ranges)...)
 		}
 	}
 	notes = append(notes, s.applicationNotes()...)
@@ -149,7 +150,7 @@ func (s *Settings) timedNote(path, format string, args ...any) string {
 }
 
 // workloadNotes returns the notes on the workload with index i.
-func (s *Settings) workloadNotes(i int) (notes []string) {
+func (s *Settings) workloadNotes(i int, ranges []KeyRange) (notes []string) {
 	w, run := &s.Workloads[i], s.Warmup+s.Duration
 	note := func(path, format string, args ...any) { notes = append(notes, s.timedNote(path, format, args...)) }
 	if w.Sample > 0 {
@@ -157,7 +158,7 @@ func (s *Settings) workloadNotes(i int) (notes []string) {
 	}
 	if writer := s.unseenWriter(w); writer != nil {
 		notes = append(notes, fmt.Sprintf("workload.%s: workload.%s writes some of its keys, but states them in "+
-			"another way, so those writes cause no stale reads or invalidations. Give both the same keys and count",
+			"another way, so those writes cause no stale reads or invalidations. Give both the same key pattern",
 			w.Name, writer.Name))
 	}
 	// Allow a 1% shortfall, which may just be the gap after the last command.
@@ -180,7 +181,7 @@ func (s *Settings) workloadNotes(i int) (notes []string) {
 				w.Subscribers))
 	}
 	notes = append(notes, w.commandNotes()...)
-	notes = append(notes, s.collectionNotes(i)...)
+	notes = append(notes, s.collectionNotes(i, ranges)...)
 	notes = append(notes, s.scriptTimeNotes(w)...)
 	if w.Kind.Info().Periodic && w.Count == 1 && w.Size > 1 && keypattern.Verbs(w.KeyPattern) == "d" {
 		notes = append(notes, fmt.Sprintf("workload.%s: count is 1, so each round uses the same key %d times. "+

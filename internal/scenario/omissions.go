@@ -51,23 +51,27 @@ func (s *Settings) movesExtraData(e *fault.Event) bool {
 }
 
 // unseenWrites returns the writes that could make q worse but are invisible to readers in the simulation.
-// It returns the zero value if there are none. Such writes cause stale reads. If they invalidate cached values, they
-// also add to the load, and so to the latency of every workload. So do deletes if the misses go to an origin.
+// It returns the zero value if there are none. Such writes cause stale reads, and decide which reads miss. If they
+// invalidate cached values, they also add to the load, and so to the latency of every workload. So do deletes if the
+// misses go to an origin.
 func (s *Settings) unseenWrites(q result.Quantity, isDefault bool) result.Omission {
 	for i := range s.Workloads {
 		w := &s.Workloads[i]
-		purges := func(other Workload) bool {
-			return slices.ContainsFunc(other.Sent(), wire.Command.Deletes) && w.isKeptApartFrom(&other)
+		decidesMisses := func(other Workload) bool {
+			purges := slices.ContainsFunc(other.Sent(), wire.Command.Deletes)
+			changesKeys := other.maySend(wire.Command.Writes) || other.HasMissingKeys()
+			return (purges || changesKeys && q.CountsMisses()) && w.isKeptApartFrom(&other)
 		}
 		feelsMisses := q.CountsMisses() || q.IsLatency() && s.Origin.Enabled() && (!isDefault || s.MayOverloadOrigin(w))
 		if feelsMisses && w.ReadShare() > 0 {
-			if j := slices.IndexFunc(s.Workloads, purges); j >= 0 {
+			if j := slices.IndexFunc(s.Workloads, decidesMisses); j >= 0 {
 				return result.Omission{Kind: result.WritesToOtherKeys, Subject: s.Workloads[j].Name}
 			}
 		}
 		countsStale := q.CountsStaleReadsOf(w.Name)
 		isInvalidated := s.CacheOf(w).Tracks() || s.Proxy.Cache.Tracks()
-		if !countsStale && (!isInvalidated || !q.IsLatency()) {
+		feelsInvalidations := isInvalidated && (q.IsLatency() || q.Topic == metric.AboutCaching)
+		if !countsStale && !feelsInvalidations {
 			continue
 		}
 		if writer := s.unseenWriter(w); writer != nil {

@@ -102,8 +102,10 @@ func (s *Settings) queueNotes() (notes []string) {
 		blocks := slices.ContainsFunc(w.NamedCommands(), func(share workloads.Share) bool {
 			return queue.ForCommand(share.Command) != nil
 		})
-		fed := slices.ContainsFunc(s.Workloads, func(o Workload) bool { return o.sameKeys(w) && o.mayAddJobs() })
-		rival := slices.IndexFunc(s.Workloads[:i], func(o Workload) bool { return o.inDefaultGroup() && o.sameKeys(w) })
+		fed := blocks &&
+			slices.ContainsFunc(s.Workloads, func(o Workload) bool { return o.mayAddJobs() && o.sharesKeys(w) })
+		rival := slices.IndexFunc(s.Workloads[:i],
+			func(o Workload) bool { return o.inDefaultGroup() && o.sharesKeys(w) })
 		if rival >= 0 && w.inDefaultGroup() {
 			notes = append(notes,
 				fmt.Sprintf("workload.%s: these consumers are in the same group as those of workload.%s, and "+
@@ -116,7 +118,7 @@ func (s *Settings) queueNotes() (notes []string) {
 			notes = append(notes, fmt.Sprintf("workload.%s: blocking commands wait only when workers send them. "+
 				"At a fixed rate, they return at once", w.Name))
 		case blocks && !fed && w.Elements == 0:
-			notes = append(notes, fmt.Sprintf("workload.%s: no workload with the same keys and count adds to them, "+
+			notes = append(notes, fmt.Sprintf("workload.%s: no workload adds to its keys, "+
 				"so these consumers never get a job", w.Name))
 		}
 	}

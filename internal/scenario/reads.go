@@ -53,7 +53,6 @@ func (s *Settings) ReadsFromReplicas() bool {
 func (s *Settings) CacheOf(w *Workload) *cache.Config { return cmp.Or(w.Cache, &s.Client.Cache) }
 
 // unseenWriter returns a workload whose writes should make the reads of w stale, but cannot, or nil if there is none.
-// A run keeps the keys of two workloads apart unless both state them in the same way.
 func (s *Settings) unseenWriter(w *Workload) *Workload {
 	mayBeStale := s.ReadFromOf(w).UsesReplicas() || s.CacheOf(w).Entries > 0 || s.Proxy.Cache.Enabled()
 	if !mayBeStale || w.ReadShare() == 0 {

@@ -15,6 +15,7 @@ import (
 	"hotslot/sim/fault"
 	"hotslot/sim/slots"
 	"hotslot/sim/wire"
+	"hotslot/workloads"
 	"hotslot/workloads/keypattern"
 )
 
@@ -29,35 +30,14 @@ import (
 // maxRestoredKeys is the largest key space that a run simulates in place of its sample. It takes 2 to 5 GB.
 const maxRestoredKeys = 50_000_000
 
-// keyGroups divides the workloads into groups that share their keys.
-func (s *Settings) keyGroups() (groups [][]*Workload) {
-	for i := range s.Workloads {
-		w := &s.Workloads[i]
-		if j := slices.IndexFunc(groups, func(g []*Workload) bool { return g[0].sameKeys(w) }); j >= 0 {
-			groups[j] = append(groups[j], w)
-		} else {
-			groups = append(groups, []*Workload{w})
-		}
-	}
-	return groups
-}
-
 // SampleAbove samples each key space that has more than the given number of keys. It does nothing if slots
 // migrate, because the time that takes depends on every key.
 func (s *Settings) SampleAbove(keys int) {
 	if slices.ContainsFunc(s.Events, fault.Event.MovesSlots) {
 		return
 	}
-	for _, group := range s.keyGroups() {
-		if !slices.ContainsFunc(group, func(w *Workload) bool { return w.SampleSize(keys) == 0 || w.hasConsumers() }) {
-			setSample(group, group[0].SampleSize(keys))
-		}
-	}
-}
-
-func setSample(group []*Workload, size int) {
-	for _, w := range group {
-		w.Sample = size
+	for _, family := range workloads.Families(s.specs()) {
+		family.Sample(keys)
 	}
 }
 
@@ -79,38 +59,54 @@ func NeedsAllKeys(all []threshold.Threshold) bool {
 	})
 }
 
-// restoreKeys ends the sampling of the key spaces that need all of their keys, smallest first, as far as the run fits
-// in memory. If wantsAll is true, every key space needs them.
+// restoreKeys ends the sampling of the ranges that need all of their keys, smallest first, as far as the run fits
+// in memory. If wantsAll is true, every range needs them.
 func (s *Settings) restoreKeys(wantsAll bool) {
-	groups := slices.DeleteFunc(s.keyGroups(), func(g []*Workload) bool {
-		isRecorded := s.ApplicationOf(g[0].Name) != nil && g[0].Sample <= application.SampleKeys
-		return g[0].Sample == 0 || isRecorded // see [Settings.sampleApplications]
+	sampled := *s // stays as it is, so that every range is judged by its sample
+	sampled.Workloads = slices.Clone(s.Workloads)
+	ranges := slices.DeleteFunc(sampled.KeyRanges(), func(r KeyRange) bool {
+		isRecorded := s.ApplicationOf(r.group[0].Name) != nil && r.SampleSize() <= application.SampleKeys
+		return !r.IsSampled() || isRecorded // see [Settings.sampleApplications]
 	})
-	if len(groups) == 0 {
+	if len(ranges) == 0 {
 		return
 	}
 	evictsUnevenly := s.evictsUnevenly()
-	slices.SortFunc(groups, func(a, b []*Workload) int {
-		return cmp.Or(cmp.Compare(countOf(*a[0]), countOf(*b[0])), strings.Compare(a[0].KeyPattern, b[0].KeyPattern))
+	slices.SortFunc(ranges, func(a, b KeyRange) int {
+		x, y := a.group[0], b.group[0]
+		return cmp.Or(cmp.Compare(x.usage.Keys, y.usage.Keys), strings.Compare(x.KeyPattern, y.KeyPattern))
 	})
-	for _, group := range groups {
-		distortion := s.distortionOf(group)
-		if evictsUnevenly && s.mayEvict(group) {
+	for _, r := range ranges {
+		distortion := s.distortionOf(r.group)
+		if evictsUnevenly && s.mayEvict(r.group) {
 			distortion = max(distortion, DistortsHits)
 		}
 		if !wantsAll && distortion == Undistorted {
 			continue
 		}
-		w, sample := group[0], group[0].Sample
-		setSample(group, 0)
-		m := s.estimateMemory()
-		if w.Count <= maxRestoredKeys/max(1, len(w.Fields)) && m.sum()+m.keyTables <= maxRunBytes {
-			continue
-		}
-		for _, w := range group {
-			w.Sample, w.Distortion = sample, distortion
+		isRestored := s.restore(&r)
+		for _, u := range r.Users {
+			if w := &s.Workloads[u.Index]; !isRestored {
+				w.Distortion = max(w.Distortion, distortion)
+			}
 		}
 	}
+}
+
+// restore ends the sampling of r, and of the lower numbers of its pattern, if they fit. It reports whether they do.
+func (s *Settings) restore(r *KeyRange) bool {
+	before, w := slices.Clone(s.Workloads), &s.Workloads[r.Users[0].Index]
+	for _, family := range workloads.Families(s.specs()) {
+		if family.Has(&w.Spec) {
+			family.Restore(r.Numbers())
+		}
+	}
+	m := s.estimateMemory()
+	fits := r.Numbers() <= maxRestoredKeys/max(1, len(w.Fields)) && m.sum()+m.keyTables <= maxRunBytes
+	if !fits {
+		copy(s.Workloads, before)
+	}
+	return fits
 }
 
 // A Distortion says what a sample of keys gets far wrong. Each value includes the earlier ones.
@@ -130,7 +126,7 @@ const maxKinder, maxHarsher = 0.02, 0.05
 
 // dependsOnSingleKeys reports whether a sample of the keys of w gives the nodes other work or data, even if the right
 // keys exist.
-func (s *Settings) dependsOnSingleKeys(w *Workload) bool {
+func (s *Settings) dependsOnSingleKeys(w user) bool {
 	const maxError = 0.01 // standard error of a primary's memory, due to the sizes of its values
 	keys := float64(w.StoredKeys())
 	isLumpy := w.SizeVariance() > maxError*maxError*keys/float64(s.Cluster.Primaries)
@@ -140,8 +136,8 @@ func (s *Settings) dependsOnSingleKeys(w *Workload) bool {
 }
 
 // mayEvict reports whether the nodes' policy can evict the keys of group.
-func (s *Settings) mayEvict(group []*Workload) bool {
-	return s.CanEvict() && (strings.HasPrefix(s.Node.MaxmemoryPolicy, "allkeys-") || s.KeySet(group).Expires)
+func (s *Settings) mayEvict(group []user) bool {
+	return s.CanEvict() && (strings.HasPrefix(s.Node.MaxmemoryPolicy, "allkeys-") || s.keySet(group).Expires)
 }
 
 // evictsUnevenly reports whether a primary may fill up, other than with equally popular keys that displace only each
@@ -156,18 +152,20 @@ func (s *Settings) evictsUnevenly() bool {
 	for _, k := range data.Keyspaces {
 		fullest += float64(k.Bytes * s.largestShare(s.Workload(k.Workload)))
 	}
-	var competing [][]*Workload // for memory
-	for _, group := range s.keyGroups() {
-		owner := s.Owner(group)
+	var competing [][]user // for memory
+	for _, r := range s.KeyRanges() {
+		group, owner := r.group, r.Contents
 		if owner.Resizes() {
 			added := s.trafficOf(group...).elements * float64(owner.ValueSize) * s.runTime().Seconds()
 			fullest += float64(added * s.largestShare(owner))
 		}
-		if owner.Kind.Accepts("keys") && (s.mayEvict(group) || owner.Resizes() || s.KeySet(group).Stated < 1) {
+		matters := slices.ContainsFunc(group, func(w user) bool { return w.usage.Portion > maxKinder })
+		changes := s.mayEvict(group) || owner.Resizes() || s.keySet(group).Stated < 1
+		if owner.Kind.Accepts("keys") && matters && changes {
 			competing = append(competing, group)
 		}
 	}
-	areAlike := len(competing) == 1 && !slices.ContainsFunc(competing[0], func(w *Workload) bool {
+	areAlike := len(competing) == 1 && !slices.ContainsFunc(competing[0], func(w user) bool {
 		return !slices.Contains([]string{"", "uniform"}, w.Popularity.Kind) || w.WritePopularity != nil ||
 			w.TagWeights != nil
 	})
@@ -197,7 +195,7 @@ func (w *Workload) maxSlots() int {
 	tag, isTagged := slots.Tag(w.KeyPattern)
 	switch verbs := keypattern.Verbs(tag); {
 	case !isTagged || strings.Contains(verbs, "d"):
-		return max(1, countOf(*w))
+		return max(1, w.AllKeys())
 	case verbs == "":
 		return 1
 	}
@@ -206,11 +204,12 @@ func (w *Workload) maxSlots() int {
 
 // distortionOf returns what the sample of group gets wrong, apart from evictions. Mostly, too many or too few reads
 // find their key, either on a node or in a client.
-func (s *Settings) distortionOf(group []*Workload) Distortion {
+func (s *Settings) distortionOf(group []user) Distortion {
 	run, seconds := s.runTime().Seconds(), s.runTime().Seconds()
-	traffic, sample := s.trafficOf(group...), float64(group[0].StoredKeys())
+	traffic, sample := s.trafficOf(inOneRun(group)...), float64(group[0].usage.Simulated)
 	var expired, inClients float64
-	for _, w := range group {
+	for _, u := range group {
+		w := u.Workload
 		seconds = max(seconds, w.Every.Mean().Seconds()) // The run may have a whole round of a job.
 		if !w.TTL.IsZero() {
 			expired = max(expired, run/w.TTL.Mean().Seconds())
@@ -222,7 +221,7 @@ func (s *Settings) distortionOf(group []*Workload) Distortion {
 		}
 		inClients = max(inClients, buffered, cached+float64(s.Proxy.Cache.Entries))
 	}
-	set := s.KeySet(group)
+	set := s.keySet(group)
 	var refilledBefore, missing float64
 	if set.Settles { // The writes from before the run have filled the sample already.
 		refilledBefore = s.missingWhenSettled(group)
@@ -237,7 +236,7 @@ func (s *Settings) distortionOf(group []*Workload) Distortion {
 	harsher := expired + refilledBefore + float64(missing*written)
 	kinder := (float64(traffic.deletes*seconds) + inClients) / sample
 	// Even a few more hits would take much of the load off an origin.
-	shedsLoad := func(w *Workload) bool {
+	shedsLoad := func(w user) bool {
 		return w.RejectLocally || s.Origin.Enabled() && w.maySend(wire.Command.GetsStrings)
 	}
 	switch {
@@ -251,24 +250,36 @@ func (s *Settings) distortionOf(group []*Workload) Distortion {
 	return Undistorted
 }
 
+// inOneRun returns group as a short run may see it, in which a workload that goes through its keys in order spends all
+// its time in one range.
+func inOneRun(group []user) []user {
+	group = slices.Clone(group)
+	for i, w := range group {
+		if w.Kind.Info().Periodic || w.Popularity.Kind == "sequential" {
+			group[i].usage.Portion = 1
+		}
+	}
+	return group
+}
+
 // erasesData reports whether e leaves a shard without its keys.
 func (s *Settings) erasesData(e fault.Event) bool {
 	return e.Do.Has(fault.DeletesKeys) && !e.When.Never() || s.returnsEmpty(e) && !e.Handover
 }
 
 // missingWhenSettled returns the share of the keys of group that their initial rates do not keep alive.
-func (s *Settings) missingWhenSettled(group []*Workload) float64 {
-	var usual []*Workload
+func (s *Settings) missingWhenSettled(group []user) float64 {
+	var usual []user
 	for _, w := range group {
-		steady := *w
+		steady := *w.Workload
 		steady.Rate, steady.Steps, steady.Ramp = w.InitialRate(), nil, nil
-		usual = append(usual, &steady)
+		usual = append(usual, user{&steady, w.usage})
 	}
 	alive, _ := s.writtenKeys(usual)
 	if alive == 0 { // Keys that nothing writes all exist.
 		return 0
 	}
-	return 1 - alive/float64(countOf(*group[0]))
+	return 1 - alive/float64(group[0].usage.Keys)
 }
 
 // LacksKeysFor reports whether the value of q means nothing, because it needs more keys than fit in a run.
@@ -276,8 +287,11 @@ func (s *Settings) LacksKeysFor(q result.Quantity) bool {
 	info := q.Metric.Info()
 	showsGrowth := q.HasWindow() && (info.Topic == metric.AboutMemory || q.Metric == metric.EvictedKeys)
 	return slices.ContainsFunc(s.Workloads, func(w Workload) bool {
-		isSelected := cmp.Or(q.Selector["workload"], w.Name) == w.Name
-		return info.NeedsAllKeys && isSelected && w.Distortion >= DistortsHits ||
+		isSelected := func() bool {
+			selected := s.Workload(cmp.Or(q.Selector["workload"], w.Name))
+			return selected != nil && selected.sharesKeys(&w)
+		}
+		return info.NeedsAllKeys && w.Distortion >= DistortsHits && isSelected() ||
 			showsGrowth && w.Distortion >= DistortsGrowth
 	})
 }
@@ -295,7 +309,7 @@ func (s *Settings) Distorted(least Distortion) (names []string) {
 // SamplingNote returns the note on the sample of w, which must have one.
 func (w *Workload) SamplingNote() string {
 	note := fmt.Sprintf("workload.%s: simulating a sample of %s of the %s keys. ",
-		w.Name, text.Compact.Short(float64(w.StoredKeys())), text.Compact.Short(float64(countOf(*w))))
+		w.Name, text.Compact.Short(float64(w.StoredKeys())), text.Compact.Short(float64(w.AllKeys())))
 	if w.Distortion == Undistorted {
 		return note + "Memory reflects all of them, but misses and stale reads only the sample"
 	}

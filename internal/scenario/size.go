@@ -170,10 +170,10 @@ func (s *Settings) estimateMemory() (m memoryEstimate) {
 			m.conns *= (90 + float64(ends*70)) / 160
 		}
 	}
-	for _, group := range s.keyGroups() {
-		keys := float64(group[0].StoredKeys())
+	for _, r := range s.KeyRanges() {
+		keys := float64(r.group[0].usage.Simulated)
 		m.keys += float64(40 * keys)
-		if s.countsMemory() || slices.ContainsFunc(group, (*Workload).HasTTL) || s.Origin.Enabled() {
+		if s.countsMemory() || slices.ContainsFunc(r.group, user.HasTTL) || s.Origin.Enabled() {
 			m.keyTables += float64(55 * keys)
 		}
 	}
@@ -217,7 +217,7 @@ func (s *Settings) waitingJobs(i int) float64 {
 	var initial, added, taken float64
 	for j := range s.Workloads {
 		o := &s.Workloads[j]
-		if j != i && !o.sameKeys(w) {
+		if j != i && !o.sharesKeys(w) {
 			continue
 		}
 		if !w.ConsumerProtocol().UsesStream() { // A stream's initial entries count as delivered.

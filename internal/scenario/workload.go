@@ -387,9 +387,6 @@ func (b *binder) checkWrites(t *value, w *Workload, s *Settings) {
 	}
 }
 
-// sameKeys reports whether two workloads have the same keys.
-func (w *Workload) sameKeys(other *Workload) bool { return w.HasSameKeys(&other.Spec) }
-
 // Workload returns the workload with the given name, or nil if there is none.
 func (s *Settings) Workload(name string) *Workload {
 	if i := slices.IndexFunc(s.Workloads, func(w Workload) bool { return w.Name == name }); i >= 0 {

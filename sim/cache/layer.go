@@ -133,7 +133,8 @@ func NewLayer(cfg *Config, origin Origin, env Env) *Layer {
 	if origin.Enabled() {
 		l.db = newDatabase(origin, env.Seed, env.Span)
 	}
-	shared := l.addLocal(Scope{Config: cfg, Keys: env.Keys}, wire.ProcessRange{Count: env.Processes - env.Reserved})
+	scope := Scope{Config: cfg, Keys: wire.ConsecutiveKeys(0, env.Keys)}
+	shared := l.addLocal(scope, wire.ProcessRange{Count: env.Processes - env.Reserved})
 	for workload := range l.byWorkload {
 		l.byWorkload[workload] = shared
 	}

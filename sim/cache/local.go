@@ -10,9 +10,8 @@ import (
 
 // A Scope describes a local cache and the keys that are read through it.
 type Scope struct {
-	Config   *Config
-	FirstKey wire.Key // where [Config.Warm] starts to fill the cache
-	Keys     int      // number of keys from FirstKey on
+	Config *Config
+	Keys   wire.KeyMap // in the order in which [Config.Warm] fills the cache
 }
 
 // A local is one local cache. Every process has an instance, but only those in processes use theirs.
@@ -51,8 +50,8 @@ func (l *Layer) addLocal(scope Scope, processes wire.ProcessRange) *local {
 		s := newStore(cfg)
 		c.stores = append(c.stores, s)
 		isWarm := cfg.Warm != nil && *cfg.Warm && processes.Contains(process)
-		for i := 0; isWarm && i < min(scope.Keys, cfg.Entries); i++ {
-			key := scope.FirstKey + wire.Key(i)
+		for i := 0; isWarm && i < min(scope.Keys.Len(), cfg.Entries); i++ {
+			key := scope.Keys.At(i)
 			s.put(0, key, l.warmExpiry(cfg.TTL, process, key), l.env.Copies.Copy(key, sim.Never))
 		}
 	}

@@ -31,15 +31,15 @@ type Limit struct {
 	PubSubSoftTime time.Duration `toml:"client_output_buffer_limit_pubsub_soft_time" default:"60s" bare:"s" directive:"client-output-buffer-limit pubsub" about:"how long a subscriber may exceed the soft limit; the server counts whole seconds"`
 }
 
-// A Topic is a range of channels and the settings of their subscribers.
+// A Topic is a set of channels and the settings of their subscribers.
 type Topic struct {
 	Config
-	Command wire.Command // the command whose messages the subscribers receive: PUBLISH or SPUBLISH
-	First   wire.Key     // the first channel
-	Slots   []slots.Slot // the slot of each channel
+	Command  wire.Command // the command whose messages the subscribers receive: PUBLISH or SPUBLISH
+	Channels wire.KeyMap
+	Slots    []slots.Slot // the slot of each channel
 }
 
 // covers reports whether the topic's subscribers receive p.
 func (t *Topic) covers(p *wire.Publication) bool {
-	return p.Command == t.Command && p.Channel >= t.First && int(p.Channel-t.First) < len(t.Slots)
+	return p.Command == t.Command && t.Channels.Has(p.Channel)
 }

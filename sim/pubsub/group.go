@@ -79,7 +79,7 @@ func (g *group) eachReceiver(node slots.Owner, p *wire.Publication, f func(subsc
 		return
 	}
 	homes := g.homes[row]
-	subscriber := int(uint64(p.Channel-g.First) * uint64(g.Subscribers) % uint64(g.pool))
+	subscriber := int(uint64(g.Channels.Index(p.Channel)) * uint64(g.Subscribers) % uint64(g.pool))
 	for range g.Subscribers {
 		if homes[subscriber] == node {
 			f(subscriber)

@@ -27,11 +27,12 @@ type Backlog struct {
 	Samples []int // values of Depth recorded by Sample
 
 	span    clientstats.Span
-	series  []interval // by [clientstats.Span.IntervalAt]
-	group   *Group     // the first group that uses the backlog
-	queues  []jobs     // by key, or by consumer if the protocol fans out
-	longest []int      // by key, an upper bound on the length of a stream's queues
-	jobTime float64    // seconds of the measurement window spent waiting, summed over the jobs that have left
+	series  []interval  // by [clientstats.Span.IntervalAt]
+	group   *Group      // the first group that uses the backlog
+	keys    wire.KeyMap // of all its groups
+	queues  []jobs      // by key, or by consumer if the protocol fans out
+	longest []int       // by key, an upper bound on the length of a stream's queues
+	jobTime float64     // seconds of the measurement window spent waiting, summed over the jobs that have left
 
 	isFinished bool // see Finish
 }
@@ -50,19 +51,20 @@ type jobs struct {
 	marker    bool
 }
 
-func newBacklog(g *Group, span clientstats.Span) *Backlog {
-	queues := g.Keys
+func newBacklog(g *Group, keys wire.KeyMap, span clientstats.Span) *Backlog {
+	queues := keys.Len()
 	if g.Protocol.FansOut {
 		queues = g.Consumers
 	}
 	return &Backlog{Stream: g.Protocol.UsesStream(), Waits: clientstats.NewHistogram(), span: span, group: g,
-		queues: make([]jobs, queues), longest: make([]int, g.Keys), series: make([]interval, span.Intervals()+1)}
+		keys: keys, queues: make([]jobs, queues), longest: make([]int, keys.Len()),
+		series: make([]interval, span.Intervals()+1)}
 }
 
 // Has reports whether key is one of the backlog's queues.
-func (b *Backlog) Has(key wire.Key) bool { return uint(b.index(key)) < uint(b.group.Keys) }
+func (b *Backlog) Has(key wire.Key) bool { return b.keys.Has(key) }
 
-func (b *Backlog) index(key wire.Key) int { return int(key) - int(b.group.FirstKey) }
+func (b *Backlog) index(key wire.Key) int { return b.keys.Index(key) }
 
 func (b *Backlog) queue(key wire.Key) *jobs { return &b.queues[b.index(key)] }
 
@@ -83,7 +85,7 @@ func (b *Backlog) Len(id wire.OpID, key wire.Key) int { return len(b.queueFor(id
 // Add records a new job in the queue at key.
 func (b *Backlog) Add(at sim.Time, key wire.Key) {
 	b.longest[b.index(key)]++
-	for i := b.index(key); i < len(b.queues); i += b.group.Keys {
+	for i := b.index(key); i < len(b.queues); i += b.keys.Len() {
 		q := &b.queues[i]
 		q.addedAt = append(q.addedAt, at)
 		b.changeDepth(at, 1)
@@ -147,7 +149,7 @@ func (b *Backlog) trim(at sim.Time, key wire.Key, length int) {
 		return
 	}
 	b.longest[b.index(key)] = length
-	for i := b.index(key); i < len(b.queues); i += b.group.Keys {
+	for i := b.index(key); i < len(b.queues); i += b.keys.Len() {
 		for q := &b.queues[i]; len(q.addedAt) > length; q.addedAt = q.addedAt[1:] {
 			b.leave(at, q.addedAt[0])
 		}
@@ -203,8 +205,7 @@ func (b *Backlog) recordWait(at, addedAt sim.Time) {
 
 // SyncAll calls Sync for every queue. lengths is indexed by key.
 func (b *Backlog) SyncAll(at sim.Time, lengths []uint32) {
-	for i := range b.group.Keys {
-		key := b.group.FirstKey + wire.Key(i)
+	for _, key := range b.keys.All {
 		b.Sync(at, key, int(lengths[key]))
 	}
 }

@@ -13,7 +13,7 @@ func seconds(n int) sim.Time { return sim.Time(time.Duration(n) * time.Second) }
 
 // testBacklog returns a backlog for key 5 that is measured from 10 s to 20 s.
 func testBacklog(protocol string) *Backlog {
-	return newBacklog(&Group{Protocol: LookupProtocol(protocol), FirstKey: 5, Keys: 1},
+	return newBacklog(&Group{Protocol: LookupProtocol(protocol)}, wire.ConsecutiveKeys(5, 1),
 		clientstats.NewSpan(seconds(10), seconds(20)))
 }
 
@@ -86,7 +86,7 @@ func TestBacklogSync(t *testing.T) {
 
 func TestStepOf(t *testing.T) {
 	var r Registry
-	g := &Group{Protocol: LookupProtocol("bullmq"), Consumers: 7, Keys: 1, Producer: 2, Workload: 3}
+	g := &Group{Protocol: LookupProtocol("bullmq"), Consumers: 7, Producer: 2, Workload: 3}
 	r.Add(g, clientstats.NewSpan(0, seconds(1)))
 	id := wire.NewOpID(3, g.OpNumber(6, 1234, Finish))
 	if consumer, _ := g.Decode(id); consumer != 6 {

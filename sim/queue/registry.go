@@ -1,6 +1,7 @@
 package queue
 
 import (
+	"slices"
 	"time"
 
 	"hotslot/sim/clientstats"
@@ -16,20 +17,19 @@ type Group struct {
 	Consumers    int           // number of consumers
 	BlockTimeout time.Duration // timeout of the blocking command; 0 means no timeout
 
-	// Name is the name of a stream's consumer group. Pools with the same keys and name
+	// Name is the name of a stream's consumer group. Pools with a common key and the same name
 	// compete for jobs, and pools with different names each receive every entry.
 	Name string
 
-	FirstKey wire.Key // the queues are consecutive keys
-	Keys     int
+	Keys wire.KeyMap // the queues
 
 	Workload int // workload number in the IDs of the consumers' operations
 	Producer int // workload number of the Add requests, or NoProducer
 }
 
-// competesWith reports whether g and other take their jobs from the same backlog.
-func (g *Group) competesWith(other *Group) bool {
-	return g.FirstKey == other.FirstKey && g.Name == other.Name && !g.Protocol.FansOut && !other.Protocol.FansOut
+// competesFor reports whether g takes jobs that are in b.
+func (g *Group) competesFor(b *Backlog) bool {
+	return g.Name == b.group.Name && !g.Protocol.FansOut && !b.group.Protocol.FansOut && b.keys.Overlaps(&g.Keys)
 }
 
 // OpNumber returns the workload-wide sequence number of a consumer's kth operation. The
@@ -48,29 +48,38 @@ func (g *Group) Decode(id wire.OpID) (consumer int, step Step) {
 type Registry struct {
 	Backlogs []*Backlog // groups that compete for jobs share one
 
-	groups [wire.MaxWorkloads]*Group // by workload number
+	groups   [wire.MaxWorkloads]*Group   // by workload number
+	backlogs [wire.MaxWorkloads]*Backlog // by [Group.Workload]
 }
 
-// Add registers a group.
+// Add registers a group. It must be called before any backlog is used.
 func (r *Registry) Add(g *Group, span clientstats.Span) {
 	r.groups[g.Workload] = g
 	if g.Producer != NoProducer {
 		r.groups[g.Producer] = g
 	}
-	if r.BacklogOf(g) == nil {
-		r.Backlogs = append(r.Backlogs, newBacklog(g, span))
+	own := newBacklog(g, g.Keys, span)
+	r.Backlogs, r.backlogs[g.Workload] = append(r.Backlogs, own), own
+	for _, earlier := range slices.Backward(slices.Clone(r.Backlogs[:len(r.Backlogs)-1])) {
+		if g.competesFor(earlier) {
+			r.merge(earlier, r.BacklogOf(g))
+		}
+	}
+}
+
+// merge moves the queues and the groups of one unused backlog into another.
+func (r *Registry) merge(into, from *Backlog) {
+	*into = *newBacklog(into.group, into.keys.Union(&from.keys), into.span)
+	r.Backlogs = slices.DeleteFunc(r.Backlogs, func(b *Backlog) bool { return b == from })
+	for i, b := range r.backlogs {
+		if b == from {
+			r.backlogs[i] = into
+		}
 	}
 }
 
 // BacklogOf returns the backlog that g takes its jobs from, or nil if there is none.
-func (r *Registry) BacklogOf(g *Group) *Backlog {
-	for _, b := range r.Backlogs {
-		if b.group == g || b.group.competesWith(g) {
-			return b
-		}
-	}
-	return nil
-}
+func (r *Registry) BacklogOf(g *Group) *Backlog { return r.backlogs[g.Workload] }
 
 // StepOf returns the group that sent an operation and the operation's purpose. The group
 // is nil if the operation comes from any other workload.

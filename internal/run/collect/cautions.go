@@ -121,7 +121,7 @@ func (r *Run) SkipsLargeValues(i int, c result.Condition) bool {
 	if len(w.Spec.ValueSizes) == 0 || !c.Quantity.IsLatency() {
 		return false
 	}
-	for _, op := range w.MixOps(i*workloads.MaxLoads, w.First) {
+	for _, op := range w.MixOps(i*workloads.MaxLoads, w.IDs.At(0)) {
 		op.ValueBytes = w.Spec.LargestPayload(op)
 		cost, longest := r.costAndLongestCall(op)
 		latency := cost + r.networkTime(op)
@@ -132,9 +132,9 @@ func (r *Run) SkipsLargeValues(i int, c result.Condition) bool {
 			return load == i*workloads.MaxLoads && command == op.Command
 		})
 		var large float64 // calls per second
-		for key, rate := range rates[w.First:][:w.Keys().Len()] {
-			if 2*w.StoredBytes(key) >= int64(op.ValueBytes) {
-				large += rate
+		for index, key := range w.IDs.All {
+			if 2*w.StoredBytes(index) >= int64(op.ValueBytes) {
+				large += rates[key]
 			}
 		}
 		delayed := large/sum(rates) + float64(large*latency.Seconds())
@@ -202,7 +202,7 @@ func (r *Run) MigratesHugeKey(i int) bool {
 		return false
 	}
 	w := r.clients.workloads[i]
-	for key := w.First; key < w.First+wire.Key(w.Keys().Len()); key++ {
+	for _, key := range w.IDs.All {
 		if r.cl.Index.ValueSize(key) > protoMaxBulkLen && r.cl.Index.Loss(key) == keyspace.Migrated {
 			return true
 		}
@@ -214,7 +214,7 @@ func (r *Run) MigratesHugeKey(i int) bool {
 func (r *Run) ExpiryStall(i int) (longest time.Duration) {
 	for _, n := range r.cl.Nodes {
 		db := n.DB()
-		longest = max(longest, db.FreeCost(r.clients.workloads[i].First, db.Lazy(db.Memory.LazyExpire)))
+		longest = max(longest, db.FreeCost(r.clients.workloads[i].IDs.At(0), db.Lazy(db.Memory.LazyExpire)))
 	}
 	return longest
 }

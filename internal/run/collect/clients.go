@@ -223,8 +223,8 @@ func (cs *clientStats) sumOverCounters(name string, f func(int) uint64) (sum flo
 
 // lostIncrements returns the number of acknowledged increments that are missing from counter workload i.
 func (cs *clientStats) lostIncrements(i int) (lost uint64) {
-	for j := range cs.workloads[i].Keys().Len() {
-		lost += cs.cl.LostWritesOf(cs.workloads[i].First + wire.Key(j))
+	for _, key := range cs.workloads[i].IDs.All {
+		lost += cs.cl.LostWritesOf(key)
 	}
 	return lost
 }

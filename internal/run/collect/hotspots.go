@@ -149,7 +149,7 @@ func (hs *hotspots) findHotKeys(all []Workload) {
 	for _, w := range all {
 		for slot, in := range w.Keys().InSlot {
 			if in.Count > 0 && counts[slot] == 0 {
-				hs.inSlot[slot], counts[slot] = w.First+wire.Key(in.First), 1
+				hs.inSlot[slot], counts[slot] = w.IDs.At(int(in.First)), 1
 			}
 		}
 	}

@@ -2,6 +2,7 @@ package collect
 
 import (
 	"cmp"
+	"iter"
 	"math"
 	"slices"
 
@@ -230,7 +231,7 @@ func (r *Run) collectionsGrow() bool {
 // collectionWrites returns the number of writes by the workloads whose collections change size.
 func (r *Run) collectionWrites() (n uint64) {
 	for i, w := range r.clients.workloads {
-		if w.Keys().Len() > 0 && r.cl.Config.Keys.Resizes(w.First) {
+		if r.usesKeySet(w, func(set cluster.KeySet) bool { return r.cl.Config.Keys.Resizes(set.First) }) {
 			n += r.clients.groups[i].Ops[wire.WriteOp]
 		}
 	}
@@ -266,7 +267,7 @@ func (r *Run) GrowingCollection() (key wire.Key, elements uint32, grows bool) {
 	n := r.cl.ListElements
 	key, elements = r.cl.Nodes[0].DB().LongestList()
 	capped := slices.ContainsFunc(r.clients.workloads, func(w Workload) bool {
-		return w.Spec.MaxLength > 0 && w.has(key)
+		return w.Spec.MaxLength > 0 && w.IDs.Has(key)
 	})
 	// Each write is a step. Many keys that each get their first few elements pass that test together, so the longest
 	// must also pass it alone.
@@ -274,18 +275,41 @@ func (r *Run) GrowingCollection() (key wire.Key, elements uint32, grows bool) {
 		exceedsChance(float64(n[len(n)-1]-slices.Min(n)), float64(r.collectionWrites()))
 }
 
-// has reports whether key is one of the keys of w.
-func (w Workload) has(key wire.Key) bool { return key >= w.First && int(key-w.First) < w.Keys().Len() }
+// usesKeySet reports whether f is true of a set of the keys of w.
+func (r *Run) usesKeySet(w Workload, f func(cluster.KeySet) bool) bool {
+	return slices.ContainsFunc(r.cl.Config.KeySets, func(s cluster.KeySet) bool { return w.IDs.Has(s.First) && f(s) })
+}
 
-// WorkloadOf returns the index of the first workload that has key.
+// ownKeys returns the keys whose data counts as that of w. Each key has one such workload.
+func (r *Run) ownKeys(w Workload) iter.Seq[wire.Key] {
+	return func(yield func(wire.Key) bool) {
+		for _, i := range w.KeySets {
+			set := &r.cl.Config.KeySets[i]
+			for key := set.First; key < set.End; key++ {
+				if !yield(key) {
+					return
+				}
+			}
+		}
+	}
+}
+
+// WorkloadOf returns the index of the workload that has key. Of several, it is the first with the fewest keys.
 func (r *Run) WorkloadOf(key wire.Key) int {
-	return slices.IndexFunc(r.clients.workloads, func(w Workload) bool { return w.has(key) })
+	index, fewest := -1, math.MaxInt
+	for i := range r.clients.workloads {
+		if ids := &r.clients.workloads[i].IDs; ids.Has(key) && ids.Len() < fewest {
+			index, fewest = i, ids.Len()
+		}
+	}
+	return index
 }
 
 // HasEvictedKeys reports whether a node evicted a key of w during the measured interval.
 func (r *Run) HasEvictedKeys(w Workload) bool {
 	evicted := r.cl.Meter.Evicted
-	return evicted != nil && slices.Contains(evicted[w.First:][:w.Keys().Len()], true)
+	return evicted != nil &&
+		r.usesKeySet(w, func(set cluster.KeySet) bool { return slices.Contains(evicted[set.First:set.End], true) })
 }
 
 // A DataSet describes the keys of a workload at the end of the run.
@@ -304,14 +328,10 @@ type DataSet struct {
 func (r *Run) LargestDataSet() (largest DataSet) {
 	var allHeld, allProjected float64
 	for i, w := range r.clients.workloads {
-		if slices.IndexFunc(r.clients.workloads, func(o Workload) bool { return o.First == w.First }) < i {
-			continue
-		}
 		var keys, held, projected float64
-		weight := r.cl.Keys.WeightOf(w.First)
-		for k := range wire.Key(w.Keys().Len()) {
-			if n := r.heldKeys(w.First + k); n > 0 {
-				bytes := float64(r.cl.Nodes[0].DB().SizeOf(w.First + k))
+		for key := range r.ownKeys(w) {
+			if n := r.heldKeys(key); n > 0 {
+				bytes, weight := float64(r.cl.Nodes[0].DB().SizeOf(key)), r.cl.Keys.WeightOf(key)
 				keys += weight
 				held += float64(n * bytes)
 				projected += float64(weight * bytes)

@@ -1,8 +1,6 @@
 package collect
 
 import (
-	"slices"
-
 	"hotslot/sim/slots"
 	"hotslot/sim/wire"
 )
@@ -96,13 +94,13 @@ func (r *Run) dataUse(i int, countOf func(wire.Key) float64) (u Use) {
 	u.Total = float64(r.cl.Config.Node.ExtraDataOf(r.owners.final, slots.Owner(i)))
 	type contents struct{ largest, all Part }
 	bySlot := make([]contents, slotCount)
-	for j, w := range r.clients.workloads {
-		if slices.IndexFunc(r.clients.workloads, func(o Workload) bool { return o.First == w.First }) < j {
+	for _, w := range r.clients.workloads {
+		if w.KeySets == nil {
 			continue
 		}
 		clear(bySlot)
-		for k, slot := range w.Keys().Slots {
-			key := w.First + wire.Key(k)
+		for key := range r.ownKeys(w) {
+			slot := r.cl.Keys.Slots[key]
 			if int(r.owners.final[slot]) != i {
 				continue
 			}

@@ -257,7 +257,7 @@ func (r *Run) hasLackedReplicas(id int) bool {
 // is none, or if the workload is idle.
 func (r *Run) slotOn(id, i int) (slots.Slot, bool) {
 	w := r.clients.workloads[i]
-	for _, slot := range r.cl.Keys.Slots[w.First:][:w.Keys().Len()] {
+	for _, slot := range w.Keys().Slots {
 		if r.owners.final[slot] == r.cl.Nodes[id].PrimaryOf() {
 			return slot, r.clients.groups[i].Started > 0
 		}

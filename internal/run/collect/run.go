@@ -50,8 +50,9 @@ type Run struct {
 // A Workload is one of a run's workloads, together with its specification.
 type Workload struct {
 	*workloads.Workload
-	Spec  *workloads.Spec
-	First wire.Key // ID of its first key; workloads with the same keys share IDs
+	Spec    *workloads.Spec
+	IDs     wire.KeyMap // of its keys; a key has the same ID in every workload
+	KeySets []int       // indexes of the [cluster.Config.KeySets] whose data counts as its own
 }
 
 // A Pricer returns the monthly cost of the machines and traffic that a run measured, or nil if

@@ -106,7 +106,7 @@ func (r *Run) unsentCommands() (all []result.Unfinished) {
 	const calls = 10 // to expect in a run that is long enough
 	for i, w := range r.clients.workloads {
 		started := float64(r.clients.groups[i].Started)
-		for j, op := range w.MixOps(i*workloads.MaxLoads, w.First) {
+		for j, op := range w.MixOps(i*workloads.MaxLoads, w.IDs.At(0)) {
 			expected := started * w.Spec.Mix[j].Share
 			if expected == 0 || expected >= 2*calls {
 				continue

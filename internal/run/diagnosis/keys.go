@@ -8,7 +8,6 @@ import (
 	"hotslot/internal/rule"
 	"hotslot/result"
 	"hotslot/sim/slots"
-	"hotslot/sim/wire"
 )
 
 // Rules of thumb about the keys. They are worth knowing even if they do no harm at this load.
@@ -92,7 +91,7 @@ func (p *pass) bigKeyIn(slot slots.Slot) (key []result.Ref) {
 	for i, w := range p.Workloads() {
 		in := w.Keys().InSlot[slot]
 		if in.Count > 0 && (w.Spec.Elements >= bigElements || w.Spec.StoredBytes() >= bigBytes) {
-			n, key = n+int(in.Count), refs(p.keyRef(w.First+wire.Key(in.First)), p.workloadRef(i))
+			n, key = n+int(in.Count), refs(p.keyRef(w.IDs.At(int(in.First))), p.workloadRef(i))
 		}
 	}
 	if n > 1 {
@@ -111,7 +110,7 @@ func detectBigKeys(p *pass) {
 			continue
 		}
 		n := w.Keys().Len()
-		for key := w.First; key < w.First+wire.Key(n); key++ {
+		for _, key := range w.IDs.All {
 			if p.Exists(key) {
 				if n > 1 {
 					what = say("%s, like all %s in workload %s", what, count("keys", n, "key"), w.Spec.Name)

@@ -263,7 +263,7 @@ func detectEvictedData(p *pass) {
 		purpose := w.Spec.Purpose
 		switch {
 		case !p.HasEvictedKeys(w):
-		case elements > 0 && purpose != workloads.PurposeCache && p.cl.Nodes[0].DB().IsList(w.First):
+		case elements > 0 && purpose != workloads.PurposeCache && p.cl.Nodes[0].DB().IsList(w.IDs.At(0)):
 			p.report(result.DataLoss, nil, "at maxmemory, the %s policy evicts lists along with other keys, "+
 				"so the cluster loses %s",
 				policy, count("elements", elements, "list element")).describeData(p, node)

@@ -192,7 +192,7 @@ func (p *pass) broadcasts() bool {
 // audience returns the subscribers of the channels of workload i.
 func (p *pass) audience(i int) (sum pubsub.Config) {
 	for _, topic := range p.cl.Config.Topics {
-		if topic.First == p.Workloads()[i].First {
+		if topic.Channels.Has(p.Workloads()[i].IDs.At(0)) {
 			sum.Subscribers += topic.Subscribers
 			sum.SlowSubscribers += topic.SlowSubscribers
 		}

@@ -14,12 +14,12 @@ func (p *runSpec) addGrowth() {
 	for i, w := range p.workloads {
 		switch {
 		case w.Spec.Recording != nil:
-			for key := range w.Keys().Len() {
-				p.setRecorded(w.First+wire.Key(key), w.Recorded(key))
+			for index, key := range w.IDs.All {
+				p.setRecorded(key, w.Recorded(index))
 			}
 		case p.strategy.Settings.Workloads[i].GrowsStrings():
-			for key := range w.Keys().Len() {
-				p.keys.LetStringGrow(w.First + wire.Key(key))
+			for _, key := range w.IDs.All {
+				p.keys.LetStringGrow(key)
 			}
 		}
 	}

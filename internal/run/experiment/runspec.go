@@ -49,7 +49,9 @@ type runSpec struct {
 	costs      cost.Model
 	workloads  []collect.Workload
 	keys       keyspace.Dataset // the keys of all workloads
-	keySets    []cluster.KeySet
+	ranges     []scenario.KeyRange
+	bounds     []wire.Key        // of the IDs in each range; see [workloads.AssignIDs]
+	keySets    []cluster.KeySet  // by range
 	poolSizes  []int32           // see usualPoolSizes
 	quantities []result.Quantity // quantities that thresholds need
 	slos       []result.Condition
@@ -89,7 +91,6 @@ func newRunSpec(s scenario.Strategy, wanted []result.Quantity, cache *workloads.
 	if p.costs, err = s.Settings.Node.CostModel(); err != nil {
 		return nil, err
 	}
-	firstKey, count := map[*workloads.Keys]wire.Key{}, 0
 	for i := range s.Settings.Workloads {
 		spec := s.Settings.Workloads[i].Spec
 		spec.Distribution = s.Settings.Cluster.KeyDistribution()
@@ -97,47 +98,69 @@ func newRunSpec(s scenario.Strategy, wanted []result.Quantity, cache *workloads.
 		if err != nil {
 			return nil, err
 		}
-		if _, shared := firstKey[w.Keys()]; !shared {
-			firstKey[w.Keys()] = wire.Key(count)
-			count += w.Keys().Len()
-		}
-		p.workloads = append(p.workloads, collect.Workload{Workload: w, Spec: &s.Settings.Workloads[i].Spec,
-			First: firstKey[w.Keys()]})
+		p.workloads = append(p.workloads, collect.Workload{Workload: w, Spec: &s.Settings.Workloads[i].Spec})
 	}
-	var owners []int
-	p.keySets, owners = p.describeKeySets()
-	p.buildKeyTables(owners, count)
+	p.divideKeys()
+	p.keySets = p.describeKeySets()
+	p.buildKeyTables()
 	p.addGrowth()
 	p.keys.Integers, p.keys.Permanent = p.smallIntegers(), p.counterKeys()
 	p.poolSizes, err = usualPoolSizes(&s.Settings, cache)
 	return p, err
 }
 
-// buildKeyTables describes the keys of the workloads with the given indexes, which have count keys together.
-func (p *runSpec) buildKeyTables(owners []int, count int) {
-	d, all := &p.keys, p.strategy.Settings.Workloads
-	d.Slots, d.Values = slices.Grow(d.Slots, count), slices.Grow(d.Values, count)
-	for _, i := range owners {
-		p.addKeys(p.workloads[i].Workload, &all[i].Spec)
+// divideKeys finds the ranges of the workloads' keys, and gives the keys their IDs.
+func (p *runSpec) divideKeys() {
+	p.ranges = p.strategy.Settings.KeyRanges()
+	var ranges []workloads.Range
+	for i, r := range p.ranges {
+		ranges = append(ranges, r.Range)
+		// Reports name the first of the workloads that state their keys as the owner does.
+		first := slices.IndexFunc(r.Users, func(u workloads.User) bool {
+			return u.Index == r.Owner || p.workloads[u.Index].Spec.HasSameKeys(&r.Contents.Spec)
+		})
+		w := &p.workloads[r.Users[first].Index]
+		w.KeySets = append(w.KeySets, i)
 	}
-	hasElements := slices.ContainsFunc(owners, func(i int) bool { return all[i].Elements > 0 })
-	if !hasElements && !slices.ContainsFunc(all, func(w scenario.Workload) bool { return w.Resizes() }) {
-		return
+	var ids []wire.KeyMap
+	ids, p.bounds = workloads.AssignIDs(ranges, len(p.workloads))
+	for i := range ids {
+		p.workloads[i].IDs = ids[i]
 	}
-	d.Elements, d.Types = make([]uint32, count), make([]keyspace.Type, count)
-	for _, i := range owners {
-		w, first := &all[i], int(p.workloads[i].First)
-		end := first + p.workloads[i].Keys().Len()
-		fill(d.Elements[first:end], uint32(w.Elements))
-		fill(d.Types[first:end], keyspace.Type(max(0, slices.Index(keyspace.Types(), w.Type))))
-		if w.Grows != nil && !*w.Grows {
-			d.Steady = append(d.Steady, make([]bool, end-len(d.Steady))...)
-			fill(d.Steady[first:], true)
+}
+
+// buildKeyTables gives the keys of each range their contents.
+func (p *runSpec) buildKeyTables() {
+	d := &p.keys
+	d.Count = int(p.bounds[len(p.ranges)])
+	d.Slots, d.Values = slices.Grow(d.Slots, d.Count), slices.Grow(d.Values, d.Count)
+	hasCollections := slices.ContainsFunc(p.strategy.Settings.Workloads, func(w scenario.Workload) bool {
+		return w.Elements > 0 || w.Resizes()
+	})
+	if hasCollections {
+		d.Elements, d.Types = make([]uint32, d.Count), make([]keyspace.Type, d.Count)
+	}
+	for i := range p.ranges {
+		p.addKeys(&p.ranges[i])
+		if hasCollections {
+			p.setCollections(p.ranges[i].Contents, int(p.bounds[i]), int(p.bounds[i+1]))
 		}
-		if w.Resizes() {
-			d.Growing = append(d.Growing, make([]bool, count-len(d.Growing))...)
-			fill(d.Growing[first:end], true)
-		}
+	}
+}
+
+// setCollections gives the keys in [first, end) the type, the length and the growth of the values of w. The range of a
+// recording has all of its keys, in their order.
+func (p *runSpec) setCollections(w *scenario.Workload, first, end int) {
+	d := &p.keys
+	fill(d.Elements[first:end], uint32(w.Elements))
+	fill(d.Types[first:end], keyspace.Type(max(0, slices.Index(keyspace.Types(), w.Type))))
+	if w.Grows != nil && !*w.Grows {
+		d.Steady = append(d.Steady, make([]bool, end-len(d.Steady))...)
+		fill(d.Steady[first:], true)
+	}
+	if w.Resizes() {
+		d.Growing = append(d.Growing, make([]bool, d.Count-len(d.Growing))...)
+		fill(d.Growing[first:end], true)
 	}
 }
 
@@ -160,34 +183,30 @@ func (p *runSpec) scripts() (all []wire.Script) {
 	return all
 }
 
-// addKeys adds the slots and sizes of a workload's keys to the tables.
-func (p *runSpec) addKeys(w *workloads.Workload, spec *workloads.Spec) {
-	keys, d := w.Keys(), &p.keys
-	first := wire.Key(d.Count)
-	d.NameLengths = append(d.NameLengths, keyspace.NameLength{First: first, Bytes: keys.NameBytes})
-	d.Count += keys.Len()
-	if spec.Sample > 0 {
-		d.Samples = append(d.Samples,
-			keyspace.Sample{First: first, End: wire.Key(d.Count), Weight: spec.SampleWeight()})
+// addKeys appends the slots and sizes of the keys of r to the tables.
+func (p *runSpec) addKeys(r *scenario.KeyRange) {
+	owner, holder := p.workloads[r.Owner], r.Holder(r.Owner)
+	keys, d := p.workloads[holder.Index].Keys(), &p.keys
+	first := wire.Key(len(d.Slots))
+	for from, to := range holder.Spans {
+		d.Slots = append(d.Slots, keys.Slots[from:to]...)
 	}
-	name := wire.KeyNameBytes(keys.NameBytes)
-	d.Slots = append(d.Slots, keys.Slots...)
-	for slot, in := range keys.InSlot {
-		d.SlotKeys[slot] += int(in.Count)
-	}
-	if w.HasUniformSize() {
-		stored := w.StoredBytes(0)
-		d.Values = append(d.Values, make([]uint32, keys.Len())...)
-		fill(d.Values[first:], uint32(stored))
-		for slot, in := range keys.InSlot {
-			d.SlotBytes[slot] += int64(in.Count) * (stored + name)
+	if owner.HasUniformSize() {
+		d.Values = d.Values[:len(d.Slots)]
+		fill(d.Values[first:], uint32(owner.StoredBytes(0)))
+	} else {
+		for key := range holder.Indexes {
+			d.Values = append(d.Values, uint32(owner.StoredBytes(key)))
 		}
-		return
 	}
-	for key, slot := range keys.Slots {
-		stored := w.StoredBytes(key)
-		d.SlotBytes[slot] += stored + name
-		d.Values = append(d.Values, uint32(stored))
+	name, values := wire.KeyNameBytes(keys.NameBytes), d.Values[first:]
+	for i, slot := range d.Slots[first:] {
+		d.SlotKeys[slot]++
+		d.SlotBytes[slot] += int64(values[i]) + name
+	}
+	d.NameLengths = append(d.NameLengths, keyspace.NameLength{First: first, Bytes: keys.NameBytes})
+	if r.IsSampled() {
+		d.Samples = append(d.Samples, keyspace.Sample{First: first, End: wire.Key(len(d.Slots)), Weight: r.Weight()})
 	}
 }
 
@@ -219,7 +238,7 @@ func (p *runSpec) smallIntegers() (all []wire.Key) {
 			all = make([]wire.Key, p.keys.Count)
 		}
 		for k := 0; n > 0 && k < w.Keys().Len(); k++ {
-			all[int(w.First)+k] = 1 + wire.Key(sim.Below(sim.Mix(uint64(k)), n))
+			all[w.IDs.At(k)] = 1 + wire.Key(sim.Below(sim.Mix(uint64(k)), n))
 		}
 	}
 	return all
@@ -227,16 +246,16 @@ func (p *runSpec) smallIntegers() (all []wire.Key) {
 
 // missingKeys returns the keys that the scenario says do not exist at the start of a run.
 func (p *runSpec) missingKeys(seed uint64) (keys []wire.Key) {
-	for _, set := range p.keySets {
+	for i, set := range p.keySets {
 		if set.Settles || set.Stated == 1 {
 			continue
 		}
-		owner := slices.IndexFunc(p.workloads, func(w collect.Workload) bool { return w.First == set.First })
+		holder := p.ranges[i].Holder(0)
 		existsPerMillion := int(math.Round(set.Stated * 1_000_000))
-		draws := sim.NewStream(seed, "workload/exists/"+p.workloads[owner].Spec.Name)
-		for key := set.First; key < set.End; key++ {
-			if sim.Below(draws.At(uint64(key-set.First)), 1_000_000) >= existsPerMillion {
-				keys = append(keys, key)
+		draws := sim.NewStream(seed, "workload/exists/"+p.workloads[holder.Index].Spec.Name)
+		for index := range holder.Indexes {
+			if sim.Below(draws.At(uint64(index)), 1_000_000) >= existsPerMillion {
+				keys = append(keys, p.workloads[holder.Index].IDs.At(index))
 			}
 		}
 	}
@@ -251,17 +270,20 @@ func (p *runSpec) missingKeys(seed uint64) (keys []wire.Key) {
 // expireAt returns the initial expiration time of each key, or nil if no workload sets
 // a TTL. Keys that several workloads share start with the longest of their TTLs.
 func (p *runSpec) expireAt(seed uint64) (ends []sim.Time) {
-	for i, w := range p.workloads {
-		hasLonger := func(o collect.Workload) bool {
-			return o.First == w.First && o.Spec.TTL.Mean() > w.Spec.TTL.Mean()
-		}
-		if !w.HasTTL() || slices.ContainsFunc(p.workloads, hasLonger) {
+	if !slices.ContainsFunc(p.workloads, collect.Workload.HasTTL) {
+		return nil
+	}
+	ends = slices.Repeat([]sim.Time{sim.Never}, p.keys.Count)
+	for i, r := range p.ranges {
+		expiry := p.workloads[r.Expirer].InitialExpiry(seed, r.Expirer*workloads.MaxLoads)
+		if expiry == nil {
 			continue
 		}
-		if ends == nil {
-			ends = slices.Repeat([]sim.Time{sim.Never}, p.keys.Count)
+		key := p.bounds[i]
+		for index := range r.Holder(r.Expirer).Indexes {
+			ends[key] = expiry(index)
+			key++
 		}
-		w.InitialExpiries(seed, i*workloads.MaxLoads, ends[w.First:])
 	}
 	return ends
 }
@@ -269,8 +291,8 @@ func (p *runSpec) expireAt(seed uint64) (ends []sim.Time) {
 // keyName returns a key's name.
 func (p *runSpec) keyName(k wire.Key) string {
 	for _, w := range p.workloads {
-		if k >= w.First && int(k-w.First) < w.Keys().Len() {
-			return w.Keys().Name(int(k - w.First))
+		if index := w.IDs.Index(k); index >= 0 {
+			return w.Keys().Name(index)
 		}
 	}
 	return ""
@@ -280,7 +302,7 @@ func (p *runSpec) keyName(k wire.Key) string {
 func (p *runSpec) counterKeys() (keys []wire.Key) {
 	for _, w := range p.workloads {
 		for k := 0; w.Spec.Kind == workloads.KindCounter && k < w.Keys().Len(); k++ {
-			keys = append(keys, w.First+wire.Key(k))
+			keys = append(keys, w.IDs.At(k))
 		}
 	}
 	return keys
@@ -476,11 +498,11 @@ func (p *runSpec) assemble(seed uint64, dumps []cluster.Dump, f *foresight) (cl 
 	c.Topics = p.topics()
 	for i, w := range p.workloads {
 		c.WriteTTLs[i*workloads.MaxLoads] = w.Spec.TTL
-		for _, l := range w.Loads(seed, i*workloads.MaxLoads, w.First) {
+		for _, l := range w.LoadsOn(seed, i*workloads.MaxLoads, w.IDs) {
 			d := newDemand(l, s.Workloads[i], splitter)
 			d.Batch.KeepsAtomic = w.Spec.Recording != nil && s.Cluster.Kind != scenario.KindClientSharded
 			d.KeyLenDelta, d.Pooled = extraKeyBytes(w.Keys()), l.Workers > 0 && p.needsWorkerConnections()
-			d.Cache = cache.Scope{Config: s.Workloads[i].Cache, FirstKey: w.First, Keys: w.Keys().Len()}
+			d.Cache = cache.Scope{Config: s.Workloads[i].Cache, Keys: w.IDs}
 			c.Workloads = append(c.Workloads, d)
 			workloadOf = append(workloadOf, i)
 		}
@@ -510,7 +532,7 @@ func (p *runSpec) topics() (topics []pubsub.Topic) {
 		}
 		for _, command := range settings.PublishCommands() {
 			topics = append(topics, pubsub.Topic{Config: settings.SubscriberConfig, Command: command,
-				First: w.First, Slots: w.Keys().Slots})
+				Channels: w.IDs, Slots: w.Keys().Slots})
 		}
 	}
 	return topics
@@ -530,13 +552,23 @@ func (p *runSpec) needsWorkerConnections() bool {
 	workers, writing := 0, 0.0
 	for _, w := range p.workloads {
 		if w.Spec.Workers > 0 && w.Spec.ConsumerProtocol() == nil {
-			bytes := int64(slices.Max(p.keys.Values[w.First:][:w.Keys().Len()])) * int64(w.Spec.BatchSize())
+			bytes := int64(p.largestValue(&w.IDs)) * int64(w.Spec.BatchSize())
 			workers += w.Spec.Workers
 			reply := p.costs.Write + time.Duration(bytes*p.costs.WriteByte/1000)
 			writing += float64(float64(w.Spec.Workers) * float64(reply))
 		}
 	}
 	return workers > network.DefaultMaxclients || workers > 1 && writing > float64(2*s.Network.MinLatency())
+}
+
+// largestValue returns the bytes of the largest value among the keys of a workload.
+func (p *runSpec) largestValue(ids *wire.KeyMap) (bytes uint32) {
+	for _, set := range p.keySets {
+		if ids.Has(set.First) {
+			bytes = max(bytes, slices.Max(p.keys.Values[set.First:set.End]))
+		}
+	}
+	return bytes
 }
 
 // extraKeyBytes returns the number of bytes by which these key names exceed the default length

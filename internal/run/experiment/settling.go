@@ -32,7 +32,7 @@ func (p *runSpec) checkStart(ctx context.Context, seed uint64, m *collect.Run, o
 	steady, startsFull := *p, false
 	steady.strategy.Settings, startsFull = p.strategy.Settings.WithSettledCaches()
 	if startsFull {
-		steady.keySets, _ = steady.describeKeySets()
+		steady.keySets = steady.describeKeySets()
 		if err := steady.storeAsSettled(ctx, seed, out.values); err != nil {
 			return err
 		}

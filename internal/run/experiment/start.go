@@ -21,7 +21,7 @@ func (p *runSpec) keyRates(rateOf func(*scenario.Workload) float64) cache.KeyRat
 		rates := make([]float64, p.keys.Count)
 		for i, w := range p.workloads {
 			settings := &p.strategy.Settings.Workloads[i]
-			w.AddKeyRates(rates[w.First:], rateOf(settings), func(c wire.Command) bool {
+			w.AddKeyRatesOn(w.IDs, rates, rateOf(settings), func(c wire.Command) bool {
 				if settings.ThenExpire && w.HasTTL() {
 					c = wire.SETEX // MSET and EXPIRE have the same effect.
 				}
@@ -32,32 +32,14 @@ func (p *runSpec) keyRates(rateOf func(*scenario.Workload) float64) cache.KeyRat
 	}
 }
 
-// describeKeySets calls [runSpec.keySet] for each distinct set of keys.
-func (p *runSpec) describeKeySets() (sets []cluster.KeySet, owners []int) {
-	seen := map[*workloads.Keys]bool{}
-	for _, w := range p.workloads {
-		if !seen[w.Keys()] {
-			seen[w.Keys()] = true
-			set, owner := p.keySet(w.Keys(), w.First)
-			sets, owners = append(sets, set), append(owners, owner)
-		}
+// describeKeySets returns the description of each range of keys under the current settings.
+func (p *runSpec) describeKeySets() (sets []cluster.KeySet) {
+	for i, r := range p.strategy.Settings.KeyRanges() {
+		set := p.strategy.Settings.KeySet(&r)
+		set.First, set.End = p.bounds[i], p.bounds[i+1]
+		sets = append(sets, set)
 	}
-	return sets, owners
-}
-
-// keySet describes keys, whose IDs begin at first. It also returns the index of their [scenario.Settings.Owner].
-func (p *runSpec) keySet(keys *workloads.Keys, first wire.Key) (set cluster.KeySet, owner int) {
-	s := &p.strategy.Settings
-	var group []*scenario.Workload
-	for i, w := range p.workloads {
-		if w.Keys() == keys {
-			group = append(group, &s.Workloads[i])
-		}
-	}
-	set = s.KeySet(group)
-	set.First, set.End = first, first+wire.Key(keys.Len())
-	name := s.Owner(group).Name
-	return set, slices.IndexFunc(s.Workloads, func(w scenario.Workload) bool { return w.Name == name })
+	return sets
 }
 
 // usualPoolSizes simulates a moment of the usual load, and returns the size of the largest pool to each node. It

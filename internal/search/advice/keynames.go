@@ -17,7 +17,6 @@ var (
 	placeholder = regexp.MustCompile(`%[0-9]*[dtf]`)
 	keyNumber   = regexp.MustCompile(`:?%[0-9]*d`) // with the separator before it
 	keyIndex    = regexp.MustCompile(`%[0-9]*d`)
-	copySuffix  = regexp.MustCompile(`#[0-9]+(\})|:[0-9]+$`)
 )
 
 // keyNames returns the pattern, list or single name that defines the keys of w.
@@ -48,33 +47,6 @@ func renameKeys(w *scenario.Workload, rename func(string) string) edit {
 	return set("keys", names[0])
 }
 
-// usesKey reports whether key is one of w's keys, or a copy or shard of one.
-func usesKey(w *scenario.Workload, key string) bool {
-	keys := []string{key}
-	if w.Copies > 1 || w.Shards > 1 {
-		keys = append(keys, copySuffix.ReplaceAllString(key, "$1"))
-	}
-	if w.KeyPattern == "" {
-		return slices.ContainsFunc(keyNames(w), func(name string) bool { return slices.Contains(keys, name) })
-	}
-	pattern, err := regexp.Compile("^" +
-		placeholder.ReplaceAllStringFunc(regexp.QuoteMeta(w.KeyPattern), func(verb string) string {
-			if strings.HasSuffix(verb, "d") {
-				return "[0-9]+"
-			}
-			return ".+"
-		}) + "$")
-	return err == nil && slices.ContainsFunc(keys, pattern.MatchString)
-}
-
-// sharesKeys reports whether a and b have keys in common.
-func sharesKeys(a, b *scenario.Workload) bool {
-	return a.Name == b.Name ||
-		slices.ContainsFunc(keyNames(a),
-			func(name string) bool { return usesKey(b, name) || slices.Contains(keyNames(b), name) }) ||
-		slices.ContainsFunc(keyNames(b), func(name string) bool { return usesKey(a, name) })
-}
-
 // numKeys returns the number of keys in w, not counting copies and shards.
 func numKeys(w *scenario.Workload) int { return max(1, w.Count) * max(1, len(w.Fields)) }
 
@@ -93,7 +65,7 @@ func (p *problem) wideTag() (tag string, users []*scenario.Workload) {
 	for i := range p.Workloads {
 		if w := &p.Workloads[i]; slices.ContainsFunc(keyNames(w), func(name string) bool { return hasTag(name, tag) }) {
 			users = append(users, w)
-			if w == p.culprit || !sharesKeys(w, p.culprit) {
+			if w == p.culprit || !w.Overlaps(&p.culprit.Spec) {
 				keys += numKeys(w)
 			}
 		}

@@ -203,7 +203,7 @@ func (p *problem) onCulprit(e edit) edit { return e.under(patch.Workload(p.culpr
 // onCulpritKeys applies f to every workload that shares keys with the culprit, so that
 // readers and writers still agree on them.
 func (p *problem) onCulpritKeys(f func(*scenario.Workload) edit) edit {
-	return p.eachWorkload(func(w *scenario.Workload) edit { return f(w).onlyIf(sharesKeys(w, p.culprit)) })
+	return p.eachWorkload(func(w *scenario.Workload) edit { return f(w).onlyIf(w.Overlaps(&p.culprit.Spec)) })
 }
 
 // onCulpritLayout applies f, which splits or copies keys, to the workloads that decide how the culprit's are stored.
@@ -219,7 +219,7 @@ func (p *problem) decidesLayout(w *scenario.Workload) bool {
 
 // anyOnCulpritKeys reports whether f is true for some workload that shares keys with the culprit.
 func (p *problem) anyOnCulpritKeys(f func(*scenario.Workload) bool) bool {
-	return p.anyWorkload(func(w *scenario.Workload) bool { return sharesKeys(w, p.culprit) && f(w) })
+	return p.anyWorkload(func(w *scenario.Workload) bool { return w.Overlaps(&p.culprit.Spec) && f(w) })
 }
 
 // eachEvent collects the edits that f returns for the events that are enabled. Their

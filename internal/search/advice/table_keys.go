@@ -143,7 +143,7 @@ var keyMitigations = []mitigation{{
 	apply: func(p *problem) edit {
 		consumers := 0
 		for i := range p.Workloads {
-			if w := &p.Workloads[i]; w.ConsumerProtocol() != nil && sharesKeys(w, p.culprit) {
+			if w := &p.Workloads[i]; w.ConsumerProtocol() != nil && w.Overlaps(&p.culprit.Spec) {
 				if w.FansOut() || w.Kind.Info().Batched { // Each reader would get only a part of the entries.
 					return edit{}
 				}

@@ -34,7 +34,7 @@ var memoryMitigations = []mitigation{{
 		return p.eachWorkload(func(w *scenario.Workload) edit {
 			length := p.lengthThatFits(w)
 			consumed := p.anyWorkload(func(other *scenario.Workload) bool {
-				return sharesKeys(w, other) && other.ConsumerProtocol() != nil
+				return w.Overlaps(&other.Spec) && other.ConsumerProtocol() != nil
 			})
 			// Trimming below the backlog would delete jobs that still wait.
 			return set("max_length", length).assumingIf(!consumed, "only the newest entries of the stream are needed").
@@ -241,7 +241,7 @@ func (p *problem) timeToFill() time.Duration {
 // deepestBacklog returns the largest number of jobs that waited for the consumers of w's keys.
 func (p *problem) deepestBacklog(w *scenario.Workload) (jobs float64) {
 	for i := range p.Workloads {
-		if q := p.resultOf(&p.Workloads[i]).Queue; q != nil && sharesKeys(w, &p.Workloads[i]) {
+		if q := p.resultOf(&p.Workloads[i]).Queue; q != nil && w.Overlaps(&p.Workloads[i].Spec) {
 			jobs = max(jobs, q.DepthMax)
 		}
 	}

@@ -84,6 +84,9 @@ func matchKeyspaces(before, after []result.Keyspace, applications []*pair) []key
 			a.Workload, a.Pattern, a.Bytes, a.TTLs = b.Workload, b.Pattern, b.Bytes, b.TTLs
 			return reflect.DeepEqual(a, b)
 		},
+		func(a, b result.Keyspace) bool { // A pattern has a keyspace for each set of workloads that share keys.
+			return a.Pattern == b.Pattern && maps.EqualFunc(a.TTLs, b.TTLs, func(_, _ float64) bool { return true })
+		},
 		func(a, b result.Keyspace) bool { return a.Pattern == b.Pattern && a.Keys == b.Keys },
 		func(a, b result.Keyspace) bool { return a.Pattern == b.Pattern },
 		func(a, b result.Keyspace) bool { return a.Workload == b.Workload },

@@ -9,7 +9,7 @@ import (
 	"strings"
 	"sync"
 
-	"hotslot/sim"
+	"hotslot/internal/scenario"
 	"hotslot/sim/slots"
 	"hotslot/sim/wire"
 	"hotslot/workloads"
@@ -119,37 +119,52 @@ func (w *Workload) initialElements() int {
 	return n
 }
 
-// initialKeys returns the keys that exist at the start of a run, with the index of their workload.
-// Keys that workloads share belong to the first.
-func initialKeys(all []*Workload) iter.Seq2[int, *keySet] {
-	type identity struct {
-		names *workloads.Keys
-		label string
-	}
-	return func(yield func(int, *keySet) bool) {
-		seen := map[identity]bool{}
-		for i, w := range all {
-			for _, k := range w.keySets {
-				id := identity{w.generator.Keys(), k.label}
-				if k.isOther || seen[id] {
-					continue
-				}
-				seen[id] = true
-				if !yield(i, k) {
-					return
-				}
+// A realRange is the real keys of one type that the same workloads use.
+type realRange struct {
+	scenario.KeyRange
+	owner, expirer *Workload
+	set            *keySet // of the owner
+}
+
+// initialKeys returns each key of the workloads once, in the ranges that a simulation has.
+func initialKeys(all []*Workload) (ranges []realRange) {
+	var labels []string
+	for _, w := range all {
+		for _, k := range w.keySets {
+			if !k.isOther && !slices.Contains(labels, k.label) {
+				labels = append(labels, k.label)
+				ranges = append(ranges, rangesOf(all, k.label)...)
 			}
 		}
 	}
+	return ranges
+}
+
+// rangesOf returns the part of initialKeys that has the given label.
+func rangesOf(all []*Workload, label string) (ranges []realRange) {
+	var users []*Workload
+	var sets []*keySet
+	settings := *all[0].strategy
+	settings.Workloads = nil
+	for _, w := range all {
+		if i := slices.IndexFunc(w.keySets, func(k *keySet) bool { return k.label == label && !k.isOther }); i >= 0 {
+			users, sets = append(users, w), append(sets, w.keySets[i])
+			settings.Workloads = append(settings.Workloads, *w.Settings)
+		}
+	}
+	for _, r := range settings.KeyRanges() {
+		ranges = append(ranges, realRange{r, users[r.Owner], users[r.Expirer], sets[r.Owner]})
+	}
+	return ranges
 }
 
 // Size returns the number of keys of the workloads, and the bytes of their names and values.
 func Size(all []*Workload) (keys int, bytes int64) {
-	for i, k := range initialKeys(all) {
-		table := all[i].generator.Keys()
-		keys += table.Len()
-		for key := range table.Len() {
-			bytes += int64(len(k.prefix)+table.NameBytes) + all[i].generator.StoredBytes(key)
+	for _, r := range initialKeys(all) {
+		generator := r.owner.generator
+		for key := range r.Holder(r.Owner).Indexes {
+			keys++
+			bytes += int64(len(r.set.prefix)+generator.Keys().NameBytes) + generator.StoredBytes(key)
 		}
 	}
 	return keys, bytes
@@ -168,24 +183,26 @@ func (w *Workload) ChangesKeys() bool {
 // Fill returns the commands that create the keys that exist at the start of a run, with their remaining TTLs.
 func Fill(all []*Workload, seed uint64) iter.Seq[Command] {
 	return func(yield func(Command) bool) {
-		for i, k := range initialKeys(all) {
-			if all[i].Settings.PrefillRatio() > 0 && !all[i].fill(k, seed, i*workloads.MaxLoads, yield) {
+		for _, r := range initialKeys(all) {
+			load := slices.Index(all, r.expirer) * workloads.MaxLoads
+			if r.Contents.PrefillRatio() > 0 && !r.fill(seed, load, yield) {
 				return
 			}
 		}
 	}
 }
 
-// fill yields the commands that create the keys of k as they are at the start of a run, with their TTLs. It returns
+// fill yields the commands that create the keys of r as they are at the start of a run, with their TTLs. It returns
 // false if yield does.
-func (w *Workload) fill(k *keySet, seed uint64, load int, yield func(Command) bool) bool {
+func (r *realRange) fill(seed uint64, load int, yield func(Command) bool) bool {
+	w, k := r.owner, r.set
 	table := w.generator.Keys()
-	expiries := make([]sim.Time, table.Len())
-	w.generator.InitialExpiries(seed, load, expiries)
+	expiry := r.expirer.generator.InitialExpiry(seed, load)
 	// A counter must stay an integer. The value of a collection is that of one element, and already has the right
 	// size unless the sizes differ by key.
 	usesStoredSize := k.label == "string" || k.label != counterLabel && !w.generator.HasUniformSize()
-	for i, slot := range table.Slots {
+	for i := range r.Holder(r.Owner).Indexes {
+		slot := table.Slots[i]
 		key, data := k.prefix+table.Name(i), k.Data
 		if usesStoredSize {
 			data.Value = strings.Repeat("0", int(w.generator.StoredBytes(i)))
@@ -195,8 +212,8 @@ func (w *Workload) fill(k *keySet, seed uint64, load int, yield func(Command) bo
 				return false
 			}
 		}
-		if ttl := expiries[i].Sub(0); ttl > 0 {
-			args := []string{"PEXPIRE", key, fmt.Sprint(1 + ttl.Milliseconds())}
+		if expiry != nil {
+			args := []string{"PEXPIRE", key, fmt.Sprint(1 + expiry(i).Sub(0).Milliseconds())}
 			if !yield(Command{Args: args, Slot: slot, Keys: 1}) {
 				return false
 			}

@@ -167,3 +167,23 @@ func TestShortMembersAreDistinct(t *testing.T) {
 		t.Errorf("%d of %d members are distinct", len(seen), d.Elements)
 	}
 }
+
+func TestSharedKeysAreFilledOnce(t *testing.T) {
+	all := build(t, `kind = "keys", keys = "k:%d", count = 4, rate = "1/s", value_size = 1 }
+workload.x = { kind = "keys", keys = "k:%d", count = 2, rate = "1/s", mix = { setex = 1 }, ttl = "1h" }
+workload.y = { kind = "keys", keys = ["k:1", "k:3", "z"], rate = "1/s", value_size = 90`)
+	var got []string
+	for c := range Fill(all, 1) {
+		if c.Args[0] == "PEXPIRE" {
+			c.Args = c.Args[:2]
+		} else {
+			c.Args[2] = fmt.Sprint(len(c.Args[2]))
+		}
+		got = append(got, strings.Join(c.Args, " "))
+	}
+	slices.Sort(got)
+	want := []string{"PEXPIRE k:0", "PEXPIRE k:1", "SET k:0 1", "SET k:1 90", "SET k:2 1", "SET k:3 90", "SET z 90"}
+	if keys, _ := Size(all); keys != 5 || !slices.Equal(got, want) {
+		t.Errorf("got %d keys from %q, want 5 from %q", keys, got, want)
+	}
+}

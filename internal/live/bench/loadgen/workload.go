@@ -24,6 +24,7 @@ type Workload struct {
 	Script   string         // Lua source of its script; "" if it has none
 	Split    client.Split   // how its multi-key operations are divided
 
+	strategy  *scenario.Settings
 	generator *workloads.Workload
 	templates map[wire.Command]Template
 	keySets   []*keySet
@@ -66,6 +67,7 @@ func NewWorkload(
 		Settings:  s,
 		Sent:      s.Sent(),
 		Split:     cmp.Or(s.Split, strategy.Client.Split),
+		strategy:  strategy,
 		templates: map[wire.Command]Template{},
 		keysOf:    map[target]*keySet{},
 		calls:     s.Described().Calls,
