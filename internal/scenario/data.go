@@ -141,6 +141,7 @@ type keyTraffic struct {
 	reads, creates, deletes float64
 	overwrites, expires     float64 // writes that remove the TTL, and commands that set one on an existing key
 	adds, elements          float64 // commands that add elements, and the elements that they add
+	resets                  float64 // commands that delete or replace a value
 	removes                 bool    // elements
 	setsTTL                 bool
 	timed, keySeconds       float64 // commands that set a TTL, and the sum of their TTLs
@@ -168,6 +169,9 @@ func (t *keyTraffic) add(w *Workload, c callRate, size float64) {
 	case !c.Overwrites() && setsTTL:
 		t.expires += c.rate
 	}
+	if c.Deletes() || c.Overwrites() {
+		t.resets += c.rate
+	}
 	if c.ReturnsValues() {
 		t.reads += c.rate
 	}
@@ -178,7 +182,7 @@ func (t *keyTraffic) add(w *Workload, c callRate, size float64) {
 		}
 		count = 1 // XADD adds one entry.
 	}
-	if c.Adds() {
+	if c.Adds() || c.Appends() && w.GrowsStrings() {
 		t.adds += c.rate
 		t.elements += float64(c.rate * float64(count))
 	}
@@ -234,12 +238,16 @@ func (s *Settings) keySet(group []user) cluster.KeySet {
 		set.IsSequential = set.IsSequential || writes && (isJob || w.Popularity.Kind == "sequential")
 		set.HasWeightedTags = set.HasWeightedTags || len(w.TagWeights) > 0
 	}
-	if owner.Resizes() {
+	set.Grows = owner.Resizes() || slices.ContainsFunc(group, user.GrowsStrings)
+	if r := owner.Recording; r != nil {
+		set.Grows = *cmp.Or(owner.Grows, new(set.Grows || r.HasEndlessKey()))
+	}
+	if set.Grows {
 		set.MaxBytes, set.AddedBytes = s.maxCollectionBytes(group), s.addedBytes(group)
 	}
 	isCached := s.isLoadedFromOrigin(owner)
 	switch {
-	case owner.Prefill != nil || owner.Resizes():
+	case owner.Prefill != nil || set.Grows:
 	case isCached:
 		set.Settles = s.Origin.Warm == nil && s.Origin.FillTime == 0
 	default:
@@ -272,12 +280,24 @@ func (s *Settings) maxCollectionBytes(group []user) float64 {
 		}
 		length = min(length, renewals*t.creates/t.timed)
 	}
+	if t.resets > 0 && slices.ContainsFunc(group, user.GrowsStrings) {
+		length = min(length, 1+t.adds/t.resets)
+	}
 	if length == endless {
 		return 0
 	}
-	full := *writer.Workload
-	full.Elements = max(1, int(length))
-	return s.bytesPerKey(&full) * length / float64(full.Elements)
+	n := max(1, int(length))
+	return s.bytesAfter(*writer.Workload, n) * length / float64(n)
+}
+
+// bytesAfter returns the memory of a key to which w has added or appended n values.
+func (s *Settings) bytesAfter(w Workload, n int) float64 {
+	if w.GrowsStrings() { // A string doubles its capacity when it is full.
+		w.StoredSize += int64(n) * w.ValueSize * 3 / 2
+	} else {
+		w.Elements = n
+	}
+	return s.bytesPerKey(&w)
 }
 
 // addedBytes returns [cluster.KeySet.AddedBytes] for the collections of group.
@@ -285,13 +305,12 @@ func (s *Settings) addedBytes(group []user) float64 {
 	const many = 3000 // elements, which dwarf the overhead of the key and leave a hash table typically full
 	var commands, bytes float64
 	for _, w := range group {
-		t, long := s.trafficOf(w), *w.Workload
+		t := s.trafficOf(w)
 		if t.removes || t.adds > 0 && w.IsClosedLoop() {
 			return 0
 		}
-		long.Elements = many
 		commands += t.adds
-		bytes += t.elements * s.bytesPerKey(&long) / many
+		bytes += t.elements * s.bytesAfter(*w.Workload, many) / many
 	}
 	if commands == 0 {
 		return 0

@@ -23,6 +23,7 @@ type KeySet struct {
 	Expires    bool    // a workload or the origin gives the keys a TTL
 	MustBeKept bool    // their purpose does not allow eviction
 	IsChannels bool    // they are names to which workloads only publish
+	Grows      bool    // their values grow, and go on doing so after the run
 	MaxBytes   float64 // mean size at which its collections stop growing, or 0
 	// AddedBytes is the mean growth from a command that adds elements. It is 0 unless the rate of those commands is
 	// known and none removes elements.
@@ -168,7 +169,7 @@ func (c *Config) cachedBytes(key wire.Key) int64 {
 // needsRates reports whether the writes decide how many keys of set exist, or how many of them can be evicted.
 func (c *Config) needsRates(set *KeySet) bool {
 	evictsVolatile := strings.HasPrefix(c.Node.MaxmemoryPolicy, "volatile-")
-	return !c.Keys.Resizes(set.First) && (set.Stated < 1 || set.Expires && evictsVolatile)
+	return !set.Grows && (set.Stated < 1 || set.Expires && evictsVolatile)
 }
 
 // keptShare returns the share of the keys of set that the policy cannot evict. The turnover may be nil.
@@ -193,14 +194,13 @@ func (cl *Cluster) projectSet(set *KeySet, turnover *cache.Turnover, owners []in
 	}
 	byNode := make([]totals, len(cl.Nodes))
 	start := keyspace.Keys{Dataset: cl.initialKeys, Overhead: cl.Nodes[0].DB().Overhead}
-	resizes := start.Resizes(set.First)
 	var ttl int64
 	if set.Expires {
 		ttl = start.TTL
 	}
 	var adds []float64
 	if set.AddedBytes > 0 {
-		adds = cl.Config.SustainedRates(func(_ int, command wire.Command) bool { return command.Adds() })
+		adds = cl.Config.SustainedRates(func(_ int, c wire.Command) bool { return c.Adds() || c.Appends() })
 	}
 	for key := set.First; key < set.End; key++ {
 		node := owners[start.SlotOf(key)] - 1
@@ -220,6 +220,7 @@ func (cl *Cluster) projectSet(set *KeySet, turnover *cache.Turnover, owners []in
 		if !db.KeyIsExpired(cl.Span.To, key) {
 			t.live += held
 		}
+		resizes := set.Grows && start.Resizes(key)
 		if resizes && initial > 0 {
 			t.grown -= float64(start.TrendOf(key))
 		}
@@ -241,7 +242,7 @@ func (cl *Cluster) projectSet(set *KeySet, turnover *cache.Turnover, owners []in
 	for node, t := range byNode {
 		s := setOutlook{today: max(t.live, set.Stated*set.Weight()*t.all), kept: kept, limit: math.Inf(1)}
 		s.classes = slices.DeleteFunc(t.classes, func(c classOutlook) bool { return c.all == 0 })
-		if resizes {
+		if set.Grows {
 			s.grown, s.added = max(0, t.grown), t.adds*set.AddedBytes
 		}
 		if set.MustBeKept && t.keys > 0 {

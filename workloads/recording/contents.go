@@ -38,6 +38,7 @@ type usage struct {
 	isTyped   bool
 	isWritten bool // a command has created or deleted it
 	grows     bool
+	appends   bool // some command makes it longer, whatever it holds
 	shrinks   bool // it is also trimmed, deleted or given a TTL
 	isSized   bool // the file states the size of the whole collection
 }
@@ -81,7 +82,8 @@ func (r *Recording) observe(e *entry, keys []int) {
 		r.ReadsCollections = r.ReadsCollections || c.ReadsAll() && e.value == unknownSize || c.IsRanged() && u.grows
 		u.isWritten = u.isWritten || isTarget || c.Deletes()
 		u.grows = u.grows || c.MayLengthen()
-		u.shrinks = u.shrinks || c.Shrinks() || c.Deletes() || c.Trims() && e.count > 0 || e.ttl > 0
+		u.appends = u.appends || c.Appends() || c.Adds() && isSequence(c.ValueType())
+		u.shrinks = u.shrinks || c.Shrinks() || c.Deletes() || c.Overwrites() || c.Trims() && e.count > 0 || e.ttl > 0
 		u.isSized = u.isSized || c.ReadsAll() && e.value != unknownSize
 	}
 }
@@ -155,11 +157,11 @@ func (r *Recording) ContentsAt(at time.Duration, a Assumptions) (func(key int) C
 	}, p.err
 }
 
-// HasEndlessKey reports whether the recording adds to some list or stream, but never shortens, deletes or expires it.
+// HasEndlessKey reports whether the recording appends to a list, stream or string that it never shortens or expires.
 // It cannot show that for other collections, in which a member that is new to the recording may have existed.
 func (r *Recording) HasEndlessKey() bool {
 	for i := range r.usage {
-		if u := &r.usage[i]; u.grows && !u.shrinks && isSequence(u.valueType()) {
+		if u := &r.usage[i]; u.appends && !u.shrinks {
 			return true
 		}
 	}

@@ -63,7 +63,7 @@ func (r *Run) project() []projection {
 	all := slices.Repeat([]projection{{fullAt: never, rejectsAt: never}}, len(r.cl.Nodes))
 	for i, o := range r.cl.Outlooks {
 		growth := 0.0
-		if i < len(r.cl.MemorySamples) && r.collectionsGrow() {
+		if i < len(r.cl.MemorySamples) && (r.collectionsGrow() || r.cl.Config.Keys.GrowingStrings != nil) {
 			collections := func(s cluster.MemorySample) int64 { return s.Collections }
 			growth = steadyGrowth(r.cl, r.cl.MemorySamples[i], collections)
 		}
@@ -231,7 +231,7 @@ func (r *Run) collectionsGrow() bool {
 // collectionWrites returns the number of writes by the workloads whose collections change size.
 func (r *Run) collectionWrites() (n uint64) {
 	for i, w := range r.clients.workloads {
-		if r.usesKeySet(w, func(set cluster.KeySet) bool { return r.cl.Config.Keys.Resizes(set.First) }) {
+		if r.usesKeySet(w, func(set cluster.KeySet) bool { return set.Grows }) {
 			n += r.clients.groups[i].Ops[wire.WriteOp]
 		}
 	}
