@@ -129,7 +129,7 @@ func (s *Spec) Described() wire.Script {
 func (s *Spec) payload(c wire.Command, count, valueBytes uint32) uint32 {
 	switch {
 	case c.ReadsAll():
-		return uint32(s.StoredBytes())
+		return uint32(min(s.storedBytes(int64(valueBytes)), math.MaxUint32))
 	case !c.TakesCount() || c.Trims() || !c.SendsValues() && !c.ReturnsValues() && !c.NamesMembers():
 		return valueBytes
 	}

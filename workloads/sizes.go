@@ -60,7 +60,7 @@ func (s Spec) TypicalSizes() []int64 {
 	}
 	all, distribution := make([]int64, 1<<10), newSizes(s).distribution
 	for i := range all {
-		all[i] = max(int64(distribution.number(uint64(2*i+1)<<53)), s.StoredSize)
+		all[i] = s.storedBytes(int64(distribution.number(uint64(2*i+1) << 53)))
 	}
 	return all
 }

@@ -121,8 +121,11 @@ type Spec struct {
 }
 
 // StoredBytes returns the size of a key's stored value in bytes.
-func (s *Spec) StoredBytes() int64 {
-	return max(s.ValueSize, s.StoredSize, int64(s.Elements)*s.ValueSize)
+func (s *Spec) StoredBytes() int64 { return s.storedBytes(s.ValueSize) }
+
+// storedBytes is like StoredBytes for a key whose value or elements have the given size.
+func (s *Spec) storedBytes(valueSize int64) int64 {
+	return max(s.StoredSize, int64(max(1, s.Elements))*valueSize)
 }
 
 // Scale returns a copy of s with its offered load multiplied by factor. It scales rates,

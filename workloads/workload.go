@@ -39,6 +39,7 @@ package workloads
 
 import (
 	"cmp"
+	"math"
 
 	"hotslot/sim"
 	"hotslot/sim/queue"
@@ -125,7 +126,7 @@ func (w *Workload) HasUniformSize() bool { return w.sizes == nil && w.spec.Recor
 func (w *Workload) StoredBytes(key int) int64 {
 	if w.sizes != nil {
 		number, _, _ := w.keys.names.layout.key(key)
-		return max(int64(w.sizes.valueSize(number)), w.spec.StoredSize)
+		return min(w.spec.storedBytes(int64(w.sizes.valueSize(number))), math.MaxUint32)
 	}
 	if w.spec.Recording != nil {
 		return int64(w.Recorded(key).Bytes)

@@ -205,7 +205,7 @@ func (r *realRange) fill(seed uint64, load int, yield func(Command) bool) bool {
 		slot := table.Slots[i]
 		key, data := k.prefix+table.Name(i), k.Data
 		if usesStoredSize {
-			data.Value = strings.Repeat("0", int(w.generator.StoredBytes(i)))
+			data.Value = strings.Repeat("0", int(w.generator.StoredBytes(i))/max(1, w.Settings.Elements))
 		}
 		for args := range data.Fill(key) {
 			if !yield(Command{Args: args, Slot: slot, Keys: 1}) {
