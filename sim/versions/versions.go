@@ -101,6 +101,7 @@ var table = []version{
 	{"redis-7.4", "7.4.1", "slots stay assigned during a failover; one hash table per slot", func(r *Behavior) {
 		r.SkipsReceiver, r.SlotsFollowRole, r.NewPrimaryGetsSlots, r.PerSlotHashTables = true, true, true, true
 		r.AcceptsPerCycle, r.Memory.InCluster, r.Memory.Slot = 10, 0, slotDictBytes
+		r.Memory.SlotTTLs = slotDictBytes
 		r.FlushBlocksOnlyCaller = true // observed on an 8.8.0 primary and its replica
 	}},
 	{"redis-8", "commit 14dd59ab of April 2025, near 8.0.0", "each I/O thread owns its connections; " +
@@ -152,6 +153,7 @@ var table = []version{
 		r.Backlog, r.LazyFlush, r.FlushBlocksOnlyCaller, r.SlotStats = 10*mib, true, false, true
 		r.Memory = redis72Memory
 		r.Memory.Key, r.Memory.InCluster, r.Memory.Slot = 48, 0, slotDictBytes // An entry embeds its key; not measured.
+		r.Memory.SlotTTLs = slotDictBytes
 	}},
 	{"valkey-8.1", "8.1.7", "staggered elections across shards; faster escalation to FAIL", func(r *Behavior) {
 		r.MeetRepair, r.AnyNodeWithdrawsReport, r.PrimariesEscalatePFAIL = true, true, true
@@ -160,7 +162,7 @@ var table = []version{
 		r.NoVotesAtStartup = true // observed on 9.1.0
 		r.CompactTables = true
 		// Measured on 9.0.3 and 9.1.
-		r.Memory = MemoryOverhead{Key: 41, TTL: 24, Slot: 140, Stream: 144,
+		r.Memory = MemoryOverhead{Key: 41, TTL: 24, Slot: 140, SlotTTLs: 140, Stream: 144,
 			FineClasses: true, EmbedLimit: 64, EmbedHeader: 23, PacksListsAndSets: true,
 			Hash: TableOverhead{Header: 120, Entry: 15, Inline: 11},
 			Set:  TableOverhead{Header: 120, Entry: 15},
