@@ -49,6 +49,14 @@ func (r *KeyRange) Weight() float64 { return r.group[0].usage.Weight() }
 // KeySet describes the keys of r, except for their IDs.
 func (s *Settings) KeySet(r *KeyRange) cluster.KeySet { return s.keySet(r.group) }
 
+// SizesReadsOf reports whether the owner of r decides how much w reads from its keys. It does not if w states another
+// size for exactly the same keys, or if commands use only a part of each value.
+func (r *KeyRange) SizesReadsOf(w *Workload) bool {
+	owner := r.Contents
+	differs := owner.ValueSize != w.ValueSize || !slices.Equal(owner.ValueSizes, w.ValueSizes)
+	return r.has(w) && differs && owner.StoredSize == 0 && w.StoredSize == 0 && (!w.StatesSize || !w.sameKeys(owner))
+}
+
 // has reports whether w uses the keys of r.
 func (r *KeyRange) has(w *Workload) bool {
 	return slices.ContainsFunc(r.group, func(u user) bool { return u.Workload == w })

@@ -169,7 +169,7 @@ func (n *Node) commandCost(m *wire.Message) time.Duration {
 func (n *Node) dataCost(m *wire.Message) time.Duration {
 	var mean time.Duration
 	switch {
-	case m.Command.Complexity() == wire.Constant && (n.db.keys.Elements == nil || !m.Command.HasKeys()):
+	case m.Command.Complexity() == wire.Constant && !n.db.maySizeValue(m):
 		mean = n.db.baseCost(m)
 	case m.Command.HasKeys():
 		mean = n.db.variableCost(m)

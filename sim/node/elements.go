@@ -30,21 +30,30 @@ func (db *database) variableCost(m *wire.Message) time.Duration {
 	return db.countedCost(m, value, isCollection)
 }
 
+// maySizeValue is a quick test for whether sizeValue can change m.
+func (db *database) maySizeValue(m *wire.Message) bool {
+	return (db.keys.Elements != nil || db.keys.SharedReaders[m.ID.Workload()]) && m.Command.HasKeys()
+}
+
 // sizeValue sets m.Size for a command that reads one element or whole strings, if the node tracks their sizes.
 func (db *database) sizeValue(m *wire.Message) {
-	c := m.Command
+	c, isShared := m.Command, db.keys.SharedReaders[m.ID.Workload()]
 	if c.SendsValues() || !c.ReturnsValues() && c.Syntax().Value != wire.ValueStored || c.ReturnsSubstring() {
 		return
 	}
 	if c.ValueType() != "string" {
-		if value, _ := db.keys.CollectionAt(m.Key); value.Elements > 0 && db.keys.Resizes(m.Key) {
+		if value, _ := db.keys.CollectionAt(m.Key); value.Elements > 0 && (isShared || db.keys.Resizes(m.Key)) {
 			m.Size = int64(value.Bytes / value.Elements)
 		}
 		return
 	}
+	if !isShared && db.keys.GrowingStrings == nil {
+		return
+	}
 	var change int64
 	for _, k := range db.proc.keysOf(m) {
-		if db.keys.GrowingStrings.Has(k.Key) && !db.keys.IsMissing(k.Slot, k.Key) {
+		_, isCollection := db.keys.CollectionAt(k.Key)
+		if (isShared && !isCollection || db.keys.GrowingStrings.Has(k.Key)) && !db.keys.IsMissing(k.Slot, k.Key) {
 			change += int64(db.keys.Values[k.Key]) - m.Size
 		}
 	}

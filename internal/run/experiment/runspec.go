@@ -126,6 +126,9 @@ func (p *runSpec) divideKeys() {
 	ids, p.bounds = workloads.AssignIDs(ranges, len(p.workloads))
 	for i := range ids {
 		p.workloads[i].IDs = ids[i]
+		p.keys.SharedReaders[i*workloads.MaxLoads] = slices.ContainsFunc(p.ranges, func(r scenario.KeyRange) bool {
+			return r.SizesReadsOf(&p.strategy.Settings.Workloads[i])
+		})
 	}
 }
 
