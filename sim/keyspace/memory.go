@@ -52,17 +52,17 @@ type listMemory struct{ bytes, trend int64 }
 // eviction. Replicas do not evict, so they share their primary's usedMemory until they are
 // promoted.
 type usedMemory struct {
-	all          RandomSet
-	volatile     RandomSet               // keys with a TTL
-	bytes        int64                   // total size of all keys
-	lists        map[wire.Key]listMemory // memory currently accounted for each list
-	listBytes    int64                   // sum of their trends
-	inSlot       []int32                 // number of keys in each slot; allocated on first use
-	slotOverhead int64                   // total overhead of nonempty slots, in bytes
-	pool         [poolSize]evictionPoolEntry
-	samples      []evictionPoolEntry // scratch space
-	evicting     bool                // the last eviction pass hit its time limit
-	draws        uint64
+	all       RandomSet
+	volatile  RandomSet               // keys with a TTL
+	bytes     int64                   // total size of all keys
+	lists     map[wire.Key]listMemory // memory currently accounted for each list
+	listBytes int64                   // sum of their trends
+	inSlot    []int32                 // number of keys in each slot; allocated on first use
+	slots     int64                   // number of nonempty slots
+	pool      [poolSize]evictionPoolEntry
+	samples   []evictionPoolEntry // scratch space
+	evicting  bool                // the last eviction pass hit its time limit
+	draws     uint64
 }
 
 // newUsedMemory returns an empty usedMemory. If slots never move, primaries have disjoint
@@ -190,6 +190,9 @@ func Fill(nodes []*DB, view *slots.Table, required *Needs) {
 	for slot, r := range first {
 		if r < numRanks {
 			rankBytes[view[slot]][r] += k.Slot
+			if k.ExpireAt != nil {
+				rankBytes[view[slot]][r] += k.SlotTTLs
+			}
 		}
 	}
 	fullRanks := make([]int, len(nodes)) // number of ranks that fit completely
@@ -239,7 +242,7 @@ func fillRemainder(nodes []*DB, view *slots.Table, rest []wire.Key) {
 	k := nodes[0].Keys
 	for _, key := range rest {
 		db, size := nodes[view[k.SlotOf(key)]], k.SizeOf(key)
-		used := db.used.bytes + int64(db.used.volatile.Len())*db.TTL + k.ttlBytes(key) + db.used.slotOverhead
+		used := db.used.bytes + db.slotAndTTLBytes() + k.ttlBytes(key)
 		if db.used.inSlot == nil || db.used.inSlot[k.SlotOf(key)] == 0 {
 			used += k.Slot
 		}
@@ -350,7 +353,7 @@ func (db *DB) countInSlot(u *usedMemory, key wire.Key, change int32) {
 	}
 	keys := &u.inSlot[db.SlotOf(key)]
 	if *keys == 0 || *keys+change == 0 {
-		u.slotOverhead += int64(change) * db.Slot
+		u.slots += int64(change)
 	}
 	*keys += change
 }
@@ -361,7 +364,13 @@ func secondOf(at sim.Time) uint32 { return uint32(at / sim.Time(time.Second)) }
 // overheadBytes returns the memory not included in the keys' sizes: spare buckets in the
 // main hash table, the per-slot tables, and the TTL table.
 func (db *DB) overheadBytes() int64 {
-	return db.TableBytes() + db.used.slotOverhead + int64(db.used.volatile.Len())*db.TTL
+	return db.TableBytes() + db.slotAndTTLBytes()
+}
+
+// slotAndTTLBytes returns the memory of the per-slot tables and of the TTLs, which it takes to be in different slots.
+func (db *DB) slotAndTTLBytes() int64 {
+	volatile, slots := int64(db.used.volatile.Len()), db.used.slots
+	return slots*db.Slot + volatile*db.TTL + min(slots, volatile)*db.SlotTTLs
 }
 
 // UsedMemory returns the number of keys and the bytes they use. A replica reports its

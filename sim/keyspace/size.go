@@ -10,7 +10,7 @@ import (
 // The sizes in this file follow used_memory on servers with jemalloc and default settings (testdata/memory). The
 // elements of a collection are taken to be equally long, and not to be integers.
 
-// Overhead holds a server version's memory overheads. Without cluster mode, InCluster and Slot must be 0.
+// Overhead holds a server version's memory overheads. Without cluster mode, those of slots must be 0.
 type Overhead versions.MemoryOverhead
 
 // objectBytes is the size of a value's object header (robj). Strings of up to embstrLimit

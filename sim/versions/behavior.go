@@ -347,7 +347,7 @@ type MemoryOverhead struct {
 	TTL       int64 // additional bytes per key with a TTL
 	InCluster int64 // additional bytes per key in cluster mode
 	Slot      int64 // per non-empty slot in cluster mode
-	SlotTTLs  int64 // added to Slot if keys have TTLs, which are in a second table
+	SlotTTLs  int64 // per slot that has keys with a TTL, for their second table
 
 	// FineClasses spaces the size classes up to 64 bytes by 8 instead of 16, as the bundled jemalloc does. The
 	// versions up to Redis 7.0 follow Debian's build, which uses the system's jemalloc.
