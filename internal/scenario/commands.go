@@ -93,9 +93,9 @@ func (w *Workload) runs(f func(wire.Command) bool) bool {
 }
 
 // HasUnknownEffects reports whether w has a write that [wire.Command.NeedsValues], and does not state the size that
-// results. A script whose commands are known counts as those commands.
+// results. A script that w describes counts as the commands that it lists.
 func (w *Workload) HasUnknownEffects() bool {
-	isDescribed := len(w.Script) > 0 || w.Kind.Accepts("protocol")
+	isDescribed := w.HasScript() || w.Kind.Accepts("protocol")
 	return w.Elements == 0 && w.StoredSize == 0 && w.runs(func(c wire.Command) bool {
 		return c.NeedsValues() && c.Writes() && !(c.IsLua() && isDescribed)
 	})
