@@ -200,7 +200,7 @@ func TestLargeCollectionAmongSmallOnes(t *testing.T) {
 			}
 		}
 		// Over ten seconds, 10,000 calls take 5 µs each and 100 take 3 ms each. The slow
-		// ones return 8,000 elements of 43 bytes.
+		// ones return 8,000 elements of 50 bytes with their framing, which for a hash includes the field.
 		info := func(at int) string {
 			return fmt.Sprintf("10.0.0.1:6379> info all\nredis_version:7.0.15\nserver_time_usec:%d\n"+
 				"used_cpu_sys_main_thread:0 used_cpu_user_main_thread:%v\n"+
@@ -217,7 +217,7 @@ func TestLargeCollectionAmongSmallOnes(t *testing.T) {
 
 		dumps.WantContains(t, text, `element = "0.374us"`, "elements = 8000",
 			"mix = { "+strings.ToLower(command)+" = 1 }",
-			"value_size = 43",
+			map[string]string{"hash": "value_size = 29", "list": "value_size = 43"}[kind],
 			map[string]string{"hash": `hgetall = "5us"`, "list": "counts = { lrange = 8000 }"}[kind])
 	}
 }
