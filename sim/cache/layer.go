@@ -263,7 +263,10 @@ func (l *Layer) Complete(req Request, end *clientstats.Outcome, reply *wire.Mess
 	var v Value
 	var sent sim.Time
 	if reply != nil && reply.Flags&wire.FlagCached != 0 && reply.Status == wire.OK {
-		v, sent = Value{Copy: reply.CopyID, Missing: reply.Flags&wire.FlagNil != 0}, reply.Sent
+		v.Missing, sent = reply.Flags&wire.FlagNil != 0, reply.Sent
+		if reply.Command.IsCacheable() {
+			v.Copy = reply.CopyID
+		}
 	}
 	switch {
 	case req.Background:
