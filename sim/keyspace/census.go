@@ -19,7 +19,7 @@ type Census struct {
 // proportion to the number of keys in the run.
 func (db *DB) Census(at sim.Time, view *slots.Table, owner slots.Owner) (c Census) {
 	var keys, volatile, ttls float64
-	var nonempty slots.Set
+	var nonempty, withTTL slots.Set
 	for key := range wire.Key(db.Count) {
 		slot, expiry := db.SlotOf(key), sim.Never
 		if db.Expires != nil {
@@ -41,6 +41,10 @@ func (db *DB) Census(at sim.Time, view *slots.Table, owner slots.Owner) (c Censu
 			volatile += weight
 			ttls += float64(weight * float64(max(0, expiry.Sub(at))))
 			c.Bytes += db.TTL
+			if !withTTL.Has(slot) {
+				withTTL.Add(slot)
+				c.Bytes += db.SlotTTLs
+			}
 		}
 	}
 	if db.used != nil {
