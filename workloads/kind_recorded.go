@@ -58,7 +58,7 @@ func (recordedKind) prepare(w *Workload, primaries int, cache *Cache) (err error
 // assumptions returns what s says about the data from before its recording.
 func (s *Spec) assumptions() recording.Assumptions {
 	a := recording.Assumptions{ValueBytes: uint32(s.ValueSize), Elements: uint32(s.Elements), Grows: s.Grows}
-	if s.StoredSize > 0 && s.Elements == 0 {
+	if s.StoredSize > 0 && s.Elements == 0 && s.Grows == nil {
 		a.Grows = new(false)
 	}
 	return a

@@ -118,9 +118,9 @@ func (s *Settings) modelNotes() []string {
 			notes = append(notes, fmt.Sprintf("workload.%s: the copy-on-write memory of a snapshot is not projected "+
 				"for a recording. It counts in full only if a snapshot finishes during the run", w.Name))
 		}
-		if w.Recording != nil && w.Recording.ReadsCollections && w.Elements == 0 && w.StoredSize == 0 {
-			notes = append(notes, fmt.Sprintf("workload.%s: its collections hold only what the recording shows. "+
-				"If they had more before, set elements", w.Name))
+		if w.Recording != nil && w.Recording.ReadsEarlierData && w.Elements == 0 && w.StoredSize == 0 {
+			notes = append(notes, fmt.Sprintf("workload.%s: its keys hold only what the recording shows. "+
+				"If they had more before, set elements or stored_size", w.Name))
 		}
 	}
 	return notes

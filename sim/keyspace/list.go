@@ -90,18 +90,10 @@ func (db *DB) FindsNothing(at sim.Time, command wire.Command, keys []wire.KeyRef
 	return !slices.ContainsFunc(keys, func(k wire.KeyRef) bool { return db.exists(at, k) })
 }
 
-// IsRedundant reports whether write m can change only the length of its collection, and has no need to.
-func (db *DB) IsRedundant(at sim.Time, m *wire.Message) bool {
+// TrimsNothing reports whether write m only trims a collection, which is short enough already.
+func (db *DB) TrimsNothing(m *wire.Message) bool {
 	c := m.Command
-	switch {
-	case !db.resizedBy(c, m.Key):
-		return false
-	case c.Trims():
-		return !c.Adds() && db.Elements[m.Key] <= c.Count(m.Arg)
-	case m.Length() == 0 || m.Length() != db.Elements[m.Key]:
-		return false
-	}
-	return (c.Removes() || db.typeOf(m.Key) == Set) && db.exists(at, wire.KeyRef{Key: m.Key, Slot: m.Slot})
+	return c.Trims() && !c.Adds() && db.resizedBy(c, m.Key) && db.Elements[m.Key] <= c.Count(m.Arg)
 }
 
 // LengthOf returns the number of elements at key, or the length of its string. It is 0 if sizes are unknown.
@@ -150,6 +142,9 @@ func (db *DB) Resize(at sim.Time, m *wire.Message, keys []wire.KeyRef) {
 			n = min(n, excess(m.Length(), db.Elements[first.Key]))
 		}
 		db.add(at, first, n, m.Size*int64(n)/int64(count))
+		if m.Size > int64(db.Values[first.Key]) { // The write has made some values longer.
+			db.resize(first.Key, db.Elements[first.Key], uint32(m.Size))
+		}
 	case c.Adds():
 		db.add(at, first, count, m.Size)
 	case !db.exists(at, first): // For example, ZINCRBY creates the first member.

@@ -188,7 +188,11 @@ func (h *Overhead) tableOf(kind Type) *versions.TableOverhead {
 
 // TrendOf returns a size of the collection at key that grows evenly, at about the rate at which its memory does in the
 // long run. [Keys.SizeOf] grows in steps, so a short run may see none of its growth, or far too much.
+// It is 0 for [Dataset.Bounded] keys.
 func (k *Keys) TrendOf(key wire.Key) int64 {
+	if k.Bounded.Has(key) {
+		return 0
+	}
 	kind, elements, bytes := k.typeOf(key), int64(k.Elements[key]), int64(k.Values[key])
 	switch kind {
 	case List:

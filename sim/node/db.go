@@ -258,14 +258,14 @@ func (db *database) Write(at sim.Time, m *wire.Message) bool {
 // changesNothing reports whether write m leaves server.dirty as it is, so that Redis does not replicate it.
 func (db *database) changesNothing(at sim.Time, m *wire.Message) bool {
 	return m.Flags&wire.FlagLock == 0 &&
-		(db.keys.FindsNothing(at, m.Command, db.proc.keysOf(m)) || db.keys.IsRedundant(at, m))
+		(db.keys.FindsNothing(at, m.Command, db.proc.keysOf(m)) || db.keys.TrimsNothing(m))
 }
 
 // skipWrite accounts for write m, which changes nothing.
 func (db *database) skipWrite(at sim.Time, m *wire.Message) {
 	p := db.proc
 	if m.Command.Shrinks() {
-		if !db.keys.IsRedundant(at, m) {
+		if !db.keys.TrimsNothing(m) {
 			p.usage.RecordNothingFound(at, m.ID)
 		}
 		return

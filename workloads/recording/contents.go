@@ -2,6 +2,7 @@ package recording
 
 import (
 	"math"
+	"slices"
 	"time"
 
 	"hotslot/sim/wire"
@@ -25,6 +26,9 @@ type Contents struct {
 	Bytes     uint32 // size of the string, or of all elements
 	Resizes   bool   // the commands change its size
 	IsMissing bool   // the key has yet to be created
+	// IsEndless means that any growth goes on, because commands append to the key and none limits its length or its
+	// lifetime. A recording cannot show that for a hash or a set, in which a member that looks new may have existed.
+	IsEndless bool
 }
 
 // A usage summarizes the commands on one key in a whole recording.
@@ -39,8 +43,9 @@ type usage struct {
 	isWritten bool // a command has created or deleted it
 	grows     bool
 	appends   bool // some command makes it longer, whatever it holds
-	shrinks   bool // it is also trimmed, deleted or given a TTL
-	isSized   bool // the file states the size of the whole collection
+	shrinks   bool
+	isBounded bool // it is trimmed, replaced, deleted or given a TTL
+	isSized   bool // the file states the size of a reply
 }
 
 // observe adds e, which has the given keys, to their usage.
@@ -61,8 +66,8 @@ func (r *Recording) observe(e *entry, keys []int) {
 			to.size = from.size
 		}
 		to.grows = to.grows || from.grows
-		to.isWritten, to.shrinks = true, true
-		from.shrinks = from.shrinks || c.Renames()
+		to.isWritten, to.isBounded = true, true
+		from.isBounded = from.isBounded || c.Renames()
 		return
 	}
 	for i, key := range keys {
@@ -79,12 +84,13 @@ func (r *Recording) observe(e *entry, keys []int) {
 		} else if !u.isWritten && u.existing > 0 && c.Adds() { // An application reads as much as it writes.
 			u.existing = max(u.existing, e.elements())
 		}
-		r.ReadsCollections = r.ReadsCollections || c.ReadsAll() && e.value == unknownSize || c.IsRanged() && u.grows
+		r.ReadsEarlierData = r.ReadsEarlierData || e.value == unknownSize && (c.ReadsAll() || u.grows && !c.Writes())
 		u.isWritten = u.isWritten || isTarget || c.Deletes()
 		u.grows = u.grows || c.MayLengthen()
 		u.appends = u.appends || c.Appends() || c.Adds() && isSequence(c.ValueType())
-		u.shrinks = u.shrinks || c.Shrinks() || c.Deletes() || c.Overwrites() || c.Trims() && e.count > 0 || e.ttl > 0
-		u.isSized = u.isSized || c.ReadsAll() && e.value != unknownSize
+		u.shrinks = u.shrinks || c.Shrinks()
+		u.isBounded = u.isBounded || c.Deletes() || c.Overwrites() || c.Trims() && e.count > 0 || e.ttl > 0
+		u.isSized = u.isSized || c.Syntax().Value == wire.ValueStored && e.value != unknownSize
 	}
 }
 
@@ -152,20 +158,17 @@ func (r *Recording) ContentsAt(at time.Duration, a Assumptions) (func(key int) C
 		if !ok {
 			c = r.usage[key].initial(&a)
 		}
+		c.IsEndless = r.usage[key].isEndless()
 		c.IsMissing = c.Resizes && c.Elements == 0 && c.Bytes == 0 || !c.Resizes && r.usage[key].isResult && at == 0
 		return c
 	}, p.err
 }
 
-// HasEndlessKey reports whether the recording appends to a list, stream or string that it never shortens or expires.
-// It cannot show that for other collections, in which a member that is new to the recording may have existed.
+// HasEndlessKey reports whether some key is [Contents.IsEndless].
 func (r *Recording) HasEndlessKey() bool {
-	for i := range r.usage {
-		if u := &r.usage[i]; u.appends && !u.shrinks {
-			return true
-		}
-	}
-	return false
+	return slices.ContainsFunc(r.usage, func(u usage) bool { return u.isEndless() })
 }
+
+func (u *usage) isEndless() bool { return u.appends && !u.isBounded }
 
 func isSequence(valueType string) bool { return valueType == "list" || valueType == "stream" }

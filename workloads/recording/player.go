@@ -105,7 +105,7 @@ func (p *Player) valueSize(e *entry) uint32 {
 	total := uint64(0)
 	for _, key := range p.Keys {
 		switch t := p.tallies[key]; {
-		case t != nil && t.Type == "string" && !e.as.SendsValues():
+		case t != nil && (t.Type == "string" && !e.as.SendsValues() || e.as.ReadsAll()):
 			total += uint64(t.Bytes)
 		case p.sizes[key] != unknownSize:
 			total += uint64(p.sizes[key])

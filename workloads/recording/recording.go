@@ -58,8 +58,8 @@ type Recording struct {
 	Replayed      []Substitution    // all commands that are replayed, sorted by name
 	Substitutions []Substitution    // those that are replayed as other commands
 	HasTTL        bool              // at least one command sets a TTL
-	// ReadsCollections reports whether the size of some reply depends on the initial length of a collection.
-	ReadsCollections bool
+	// ReadsEarlierData reports whether the size of some reply depends on data from before the recording.
+	ReadsEarlierData bool
 
 	file   lineReader // positioned before the first line
 	header []byte

@@ -60,7 +60,8 @@ func (p *Player) follow(e *entry) {
 		}
 	case c.Removes():
 		t.remove(e, c.Count(e.count))
-		if e.namesMembers() || e.leftOut() > 0 {
+		p.Length = t.spared(e)
+		if e.namesMembers() {
 			p.Length = t.Elements
 		}
 	case c.MayLengthen():
@@ -108,21 +109,31 @@ func (t *tally) add(e *entry, bytes uint32, allAreNew bool) {
 	case t.Type == "hash":
 		length = max(t.Elements, n)
 	}
-	t.Bytes = sum(t.Bytes, product(length-t.Elements, bytes/n))
+	t.Bytes = max(bytes, sum(t.Bytes, product(length-t.Elements, bytes/n)))
 	t.Elements = length
 }
 
 // remove removes those of the n elements of e that exist, and returns their number and total size.
 func (t *tally) remove(e *entry, n uint32) (elements, bytes uint32) {
 	if e.namesMembers() && e.rest != nil {
+		known := len(t.members)
 		for name := range e.members {
 			delete(t.members, hashName(name))
 		}
-		n = min(n, t.Elements-min(t.Elements, uint32(len(t.members))))
+		n = uint32(known - len(t.members))
 	}
 	before := t.Contents
-	t.trim(max(t.Elements-min(t.Elements, n), e.leftOut()))
+	t.trim(max(t.Elements-min(t.Elements, n), t.spared(e)))
 	return before.Elements - t.Elements, before.Bytes - t.Bytes
+}
+
+// spared returns the length below which removal e does not take t. A removal by name or by value may well match none of
+// the elements from before the recording.
+func (t *tally) spared(e *entry) uint32 {
+	if isPop := e.as.ReturnsValues() && !e.namesMembers(); isPop || e.as.Syntax().Count == wire.CountRange {
+		return e.leftOut()
+	}
+	return t.unnamed
 }
 
 // trim removes the elements beyond the given length.

@@ -15,7 +15,9 @@ func (p *runSpec) addGrowth() {
 		switch {
 		case w.Spec.Recording != nil:
 			for index, key := range w.IDs.All {
-				p.setRecorded(key, w.Recorded(index))
+				contents := w.Recorded(index)
+				p.setRecorded(key, contents)
+				p.keys.Bounded.Put(key, !contents.IsEndless && w.Spec.Grows == nil)
 			}
 		case p.strategy.Settings.Workloads[i].GrowsStrings():
 			for _, key := range w.IDs.All {

@@ -83,9 +83,27 @@ func TestReplayedData(t *testing.T) {
 			`workload.app.from = "100ms"`, megabytePerRead},
 		"read first": {[]phase{{10, "lrange k 0 999; lpush k V"}}, "", megabytePerRead},
 
+		"absent field": {[]phase{{50, "hdel k f; hgetall k"}}, "workload.app.elements = 20", "bytes_per_op > 1200B"},
+		"empty range": {[]phase{{50, "zremrangebyscore k 0 5; zrange k 0 -1"}}, "workload.app.elements = 20",
+			"bytes_per_op > 1000B"},
+		"longer field": {[]phase{{1, "hset k f 1; hset k f V"}, {98, "hget k f"}}, "", "bytes_per_op > 1000B"},
+		"stored size": {[]phase{{50, "rpush k a"}}, "workload.app.stored_size = 9\nworkload.app.grows = true",
+			"list.length.max == 50"},
+		"looped writes are lost": {[]phase{{10, "sadd {3} #"}}, `workload.app.loop = true
+			cluster = { replicas = 1, node_timeout = "1s" }
+			event.cut = { at = "100ms", do = "disconnect-replica", node = "replica 0.0", for = "10s" }
+			event.kill = { at = "200ms", do = "restart", node = "primary 0" }`, "lost_writes > 900"},
+		"link of a proxy": {[]phase{{100, "hset k # V"}, {1000, "hgetall k"}},
+			`proxy = { pods = 1, bandwidth = "1Gbit/s" }`, "p50 > 100ms"},
+		"buffer and proxy": {[]phase{{100, "hincrby k # 1"}}, "proxy.pods = 1\nworkload.app.flush_interval = \"1ms\"",
+			"errors.count == 0"},
+
+		"backlog": {[]phase{{10, "rpush k V V; lpop k"}}, large + "\nworkload.app.loop = true",
+			"memory.time_to_full in [150s, 220s]"},
 		"endless list": {[]phase{{10, "get a; rpush k V"}}, large + "\nworkload.app.loop = true",
 			"memory.time_to_full in [150s, 220s]"},
-		"expiring hashes": {[]phase{{5000, "hset k# f V; expire k# 60"}}, large, "memory.needed < 1%"},
+		"expiring hashes": {[]phase{{1, "rpush log a"}, {5000, "hset k# f V; expire k# 60"}}, large,
+			"memory.needed < 1%"},
 
 		"atomic commands": {[]phase{{1, "rename a b; eval x 2 a b; sinter a b; sort a store b; xread streams a b 0 0"}},
 			`client.library = "jedis"`, "crossslot.count == 5"},
