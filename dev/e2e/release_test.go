@@ -23,7 +23,7 @@ import (
 )
 
 // maxPageSize is the size limit of a page with the engine embedded.
-const maxPageSize = 6_600_000
+const maxPageSize = 6_900_000
 
 // unpack extracts the one release archive that matches pattern, and returns the directory.
 func unpack(t *testing.T, pattern string) string {

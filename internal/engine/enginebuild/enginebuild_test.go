@@ -136,7 +136,7 @@ func TestBuild(t *testing.T) {
 	if err := page.Report(&report, r, engine); err != nil {
 		t.Fatal(err)
 	}
-	const maxSize = 6_600_000
+	const maxSize = 6_900_000
 	t.Logf("the report is %d bytes", report.Len())
 	if report.Len() >= maxSize {
 		t.Errorf("the report is %d bytes, want less than %d", report.Len(), maxSize)

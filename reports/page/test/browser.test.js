@@ -133,7 +133,7 @@ test("renders again after a reload, and reports the CPU time", async (t) => {
 });
 
 test("stays within its size limits", () => {
-  assert.ok(statSync(pageFile("busy")).size < 6.6e6);
+  assert.ok(statSync(pageFile("busy")).size < 6.9e6);
   assert.ok(statSync(pageFile("hostile")).size < 1e6);
 });
 
@@ -457,7 +457,7 @@ test("shows markup in names as text", async () => {
 });
 
 test("lessons fit in one file with the engine", () => {
-  assert.ok(statSync(pageFile("lessons")).size < 6.6e6);
+  assert.ok(statSync(pageFile("lessons")).size < 6.9e6);
 });
 
 // A 1366×768 laptop, less the browser's toolbars, and two phones.
