@@ -45,7 +45,7 @@ func TestMaxmemoryIsEnforced(t *testing.T) {
 			t.Errorf("%s: unexpected number of rejected writes: %d", policy, refused)
 		}
 		for i, n := range cl.Nodes {
-			const bytesPerKey = 216 // bytes per 100-byte value, including its key
+			const bytesPerKey = 200 // measured on Redis 7.2 for a 100-byte value, including its key
 			count, used := n.DB().UsedMemory()
 			used -= n.DB().TableBytes()
 			if used > 100_000+bytesPerKey || used != int64(count)*bytesPerKey || count < 300 {
