@@ -205,8 +205,8 @@ var commands = func() (all [NumCommands]commandInfo) {
 	for i := range MaxCustom {
 		all[Custom(ReadOp, i)] = commandInfo{"CUSTOM_READ" + strconv.Itoa(i), noExample, always, reads, "any",
 			Constant, syntax(KeysFirst, ValueStored, CountNone, 1), value, Cost{}}
-		all[Custom(WriteOp, i)] = commandInfo{"CUSTOM_WRITE" + strconv.Itoa(i), outline("KEY VALUE"), always, writes, "any",
-			Constant, syntax(KeysFirst, ValueRest, CountNone, 1), okay, Cost{}}
+		all[Custom(WriteOp, i)] = commandInfo{"CUSTOM_WRITE" + strconv.Itoa(i), outline("KEY VALUE"), always, writes,
+			"any", Constant, syntax(KeysFirst, ValueRest, CountNone, 1), okay, Cost{}}
 	}
 	return all
 }()

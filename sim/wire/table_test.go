@@ -77,7 +77,8 @@ func TestTableMatchesSavedCommandList(t *testing.T) {
 		if !ok || !c.RoutedBySlot() || c.IsAdmin() || slices.Contains(typicalUse, name) {
 			continue
 		}
-		for flag, got := range map[string]bool{"write": c.NeedsPrimary(), "denyoom": c.DenyOOM(), "blocking": c.Blocks()} {
+		inTable := map[string]bool{"write": c.NeedsPrimary(), "denyoom": c.DenyOOM(), "blocking": c.Blocks()}
+		for flag, got := range inTable {
 			if got != slices.Contains(flags, flag) {
 				t.Errorf("%v: %s is %v, but the server reports %v", c, flag, got, flags)
 			}
