@@ -44,7 +44,7 @@ test-full: ## Run all Go tests, with the whole of each corpus
 race: ## Run the tests of concurrent code under the race detector
 	CGO_ENABLED=1 go test -race -vet=off \
 		-run '^Test(Determinism|Interrupted.*|Panic|SharedKeys|ReplayIsTheSameForAllRuns|CapacityInterrupted)$$' \
-		./internal/run/experiment ./internal/run/lab ./internal/search/capacity
+		./internal/run/experiment ./internal/run/integration ./internal/run/lab ./internal/search/capacity
 
 fmt: ## Format the Go code, and wrap its lines at 120 columns
 	$(GOLANGCI_LINT) fmt

@@ -189,7 +189,7 @@ func TestUntriedOptions(t *testing.T) {
 
 // The trials with Sentinel used the options as they are printed, and include each one that is listed as tried.
 func TestTriedOptions(t *testing.T) {
-	data, err := os.ReadFile("../run/experiment/testdata/sentinel.jsonl")
+	data, err := os.ReadFile("../run/integration/testdata/sentinel.jsonl")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -93,7 +93,7 @@ func IsLoopback(name string) bool { return profiles[name].loopback }
 // for a string to 0.9 µs for a number that Lua has to format.
 //
 // PUBLISH was measured between 1 to 16 nodes (../publish.csv), and with messages
-// of up to 64 KiB (internal/run/experiment/testdata/pubsub/README.md). Receiving a
+// of up to 64 KiB (internal/run/integration/testdata/pubsub/README.md). Receiving a
 // message takes two read system calls, so it cost 1.9 µs on one machine and 3.1
 // to 4.4 µs on another, where system calls are slower. The model follows the latter.
 //

@@ -3,7 +3,7 @@ package cost
 import "time"
 
 // The constants in this file were measured with PUBLISH to between 1 and 1,000 subscribers
-// (internal/run/experiment/testdata/pubsub/costs.csv).
+// (internal/run/integration/testdata/pubsub/costs.csv).
 const (
 	// pushPercent is the cost of a write to a subscriber relative to that of a reply.
 	// A subscriber sends no next request that could carry its acknowledgment, so the

@@ -25,7 +25,7 @@ type QueueCosts struct {
 }
 
 // measuredQueueCosts is fitted to the CPU time per job with 1 to 1,000 blocked consumers,
-// on Redis 7.0.15 and Valkey 9.1 (internal/run/experiment/testdata/blocked.csv).
+// on Redis 7.0.15 and Valkey 9.1 (internal/run/integration/testdata/blocked.csv).
 var measuredQueueCosts = QueueCosts{Block: 500, StreamCheck: 90, Lookup: 35, Reprocess: 1750,
 	ColdClient: 600, ScriptMillisecond: time.Millisecond}
 

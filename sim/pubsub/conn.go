@@ -11,7 +11,7 @@ import (
 const (
 	// socketBytes is how much the kernel accepts for a subscriber that does not read:
 	// Linux's largest send buffer of 4 MiB (tcp_wmem), less its own overhead. It was
-	// measured as 3.75 to 3.84 MiB (internal/run/experiment/testdata/pubsub).
+	// measured as 3.75 to 3.84 MiB (internal/run/integration/testdata/pubsub).
 	socketBytes = 38 << 20 / 10
 
 	// writableBytes is the level to which a full socket must drain before the kernel

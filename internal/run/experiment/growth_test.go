@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"hotslot/internal/scenario"
+	"hotslot/result"
 )
 
 // A phase is a part of a recording: n times the commands, which are separated by semicolons. In them, # stands for
@@ -113,7 +114,11 @@ func TestReplayedData(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			settings := fmt.Sprintf("%s\nassertions.\"*\" = [%q]\n", tt.settings, tt.want)
-			wantAssertionsPass(t, replayOf(t, tt.phases, settings))
+			for _, got := range run(t, replayOf(t, tt.phases, settings), Options{}).Assertions {
+				if got.Verdict != result.Pass {
+					t.Errorf("%s: %v %s", got.Expr, got.Value, got.Reason)
+				}
+			}
 		})
 	}
 }
