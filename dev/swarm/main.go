@@ -7,6 +7,8 @@
 // It prints how often each setting, event and rare state occurred. If any seed fails, it
 // also prints a shrunk scenario for each kind of failure and exits with status 4. It does the same
 // if an invariant was skipped so often that too few real checks remain.
+//
+// With -doubts, it compares passing scenarios with longer runs and other seeds instead; see README.md.
 package main
 
 import (
@@ -50,6 +52,9 @@ func run(ctx context.Context, args []string, stdout, stderr io.Writer) int {
 		"run each seed twice, sequentially and in parallel, and compare the results")
 	flags.BoolVar(&o.Advice, "advice", false, "judge the advice on each scenario, instead of checking the simulator")
 	flags.BoolVar(&o.Fixes, "fixes", false, "with -advice, also check that run repeats every option")
+	flags.BoolVar(&o.Doubts, "doubts", false,
+		"compare passes with longer runs and other seeds, instead of checking the simulator")
+	printOnly := flags.Bool("print", false, "with -doubts, only print the scenario of -seed")
 	flags.StringVar(&o.Match, "match", "",
 		"run only the scenarios whose text matches this `regexp`, such as subscribers|consumers")
 	var shard experiment.Shard
@@ -68,6 +73,15 @@ func run(ctx context.Context, args []string, stdout, stderr io.Writer) int {
 		return fail(2, "-seeds must be at least 1, -duration must be from 0 to 1h, and arguments are not allowed")
 	case (shard.Count == 0) != (*out == ""), *parts != "" && flags.NFlag() > 1:
 		return fail(2, "-shard and -out must be used together, and -merge must be used alone")
+	case o.Doubts && (o.Advice || o.Twice || o.Duration > 0), *printOnly && !o.Doubts:
+		return fail(2, "-doubts cannot be used with -advice, -twice or -duration, and -print needs -doubts")
+	case *printOnly:
+		file, err := swarm.Plausible(ctx, o.Seed)
+		if err != nil {
+			return fail(1, err)
+		}
+		fmt.Fprint(stdout, file)
+		return 0
 	case *parts != "":
 		all, o, err := merge(*parts)
 		if err != nil {
@@ -101,12 +115,16 @@ func run(ctx context.Context, args []string, stdout, stderr io.Writer) int {
 
 // report prints an outcome and returns its exit status.
 func report(w io.Writer, all swarm.Outcome, o swarm.Options) int {
-	fmt.Fprint(w, all.Tally.Text())
+	if o.Doubts {
+		fmt.Fprint(w, all.Tally.Passes())
+	} else {
+		fmt.Fprint(w, all.Tally.Text())
+	}
 	for _, f := range all.Failures {
 		fmt.Fprintf(w, "\n%v\n%s\n", f, f.Scenario)
 	}
 	var shortfalls []string
-	if !o.Advice && o.Match == "" && o.Duration == 0 {
+	if !o.Advice && !o.Doubts && o.Match == "" && o.Duration == 0 {
 		shortfalls = all.Tally.Shortfalls()
 	}
 	for _, shortfall := range shortfalls {

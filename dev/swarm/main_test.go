@@ -49,3 +49,16 @@ func TestSwarm(t *testing.T) {
 		}
 	}
 }
+
+func TestDoubts(t *testing.T) {
+	for args, want := range map[string]string{
+		"-doubts -seed 3 -seeds 1": "without a doubt 1 0 (0.0%)",
+		"-doubts -seed 3 -print":   `slo = ["p99`,
+	} {
+		var out strings.Builder
+		status := run(t.Context(), strings.Fields(args), &out, &out)
+		if status != 0 || !strings.Contains(strings.Join(strings.Fields(out.String()), " "), want) {
+			t.Errorf("%s: exit status %d:\n%s", args, status, &out)
+		}
+	}
+}

@@ -39,6 +39,7 @@ type Options struct {
 	Twice    bool          // run each scenario twice and compare the results
 	Advice   bool          // judge the advice on each scenario, instead of checking the simulator
 	Fixes    bool          // with Advice, also judge the recommended fixes, which takes far longer
+	Doubts   bool          // compare passes with longer runs and other seeds, instead of checking the simulator
 	Match    string        // regular expression that a scenario's text must match; other seeds are skipped
 
 	// MaxEvents, unless it is 0, abandons a run after this many events. Its scenario counts as too large.
@@ -143,6 +144,9 @@ func (o *Options) draft(seed uint64) (draft, *scenario.Scenario) {
 
 // run runs and checks the scenario for one seed, unless its text does not match.
 func (o *Options) run(ctx context.Context, seed uint64, match *regexp.Regexp) (Tally, *Failure) {
+	if o.Doubts {
+		return judgeDoubts(ctx, seed, match)
+	}
 	d, s := o.draft(seed)
 	if d == nil {
 		return Tally{"invalid scenarios": 1}, nil
@@ -213,7 +217,7 @@ func (o *Options) simulate(ctx context.Context, s *scenario.Scenario) (r *result
 // shrink returns a small scenario file that reproduces f. If ctx is canceled, the file
 // starts with a comment saying that it was not fully shrunk.
 func (o *Options) shrink(ctx context.Context, f *Failure) string {
-	if o.Advice { // Each step would take a whole search.
+	if o.Advice || o.Doubts { // Each step would take many runs.
 		return f.Scenario
 	}
 	d, _ := o.draft(f.Seed)
