@@ -210,6 +210,25 @@ func detectMaxClients(p *pass) {
 			"the connection pools have no limit (client.connections), and maxclients is %s", limit).
 		also(true, "node.maxclients")
 	f.Severity = max(f.Severity, result.Degraded)
+	if p.configuredConnections() > limit {
+		return
+	}
+	// The other connections were opened for operations that found all earlier ones still waiting for a reply.
+	for node := range p.s.Nodes {
+		if p.RejectedConnections(node) > 0 {
+			f.pilesUpAt = append(f.pilesUpAt, p.nodeRef(node))
+		}
+	}
+}
+
+// configuredConnections returns the number of connections to a node that the settings ask for: a full pool for each
+// process, or one for each worker and consumer if that is more. A pool without a limit counts as one connection.
+func (p *pass) configuredConnections() int {
+	c, loops := &p.cl.Config.Client, 0
+	for _, w := range p.Workloads() {
+		loops += w.Spec.Workers + w.Spec.Consumers
+	}
+	return max(loops, c.Processes*max(1, c.Connections))
 }
 
 // reportBusy reports a resource outside the nodes if it is saturated, violates an SLO, or has a share

@@ -164,6 +164,8 @@ type finding struct {
 
 	explains  []result.Rule // further symptoms, which the rule has only in this case
 	symptomOf result.Rule   // a further cause, which the rule has only in this case
+
+	pilesUpAt []result.Ref // the nodes at which a saturated resource is a further cause
 }
 
 // Detect applies all rules to one run, whose summary is s, and stores what they find in
@@ -281,19 +283,27 @@ func lookup(name result.Rule) *Rule {
 // A cause must do some harm of its own.
 func (p *pass) linkSymptoms() {
 	causeOf := map[*finding]*finding{}
+	stemsFrom := func(f, origin *finding) bool {
+		for f != nil && f != origin {
+			f = causeOf[f]
+		}
+		return f != nil
+	}
 	for _, symptom := range p.found {
 		for _, c := range p.found {
 			harmful := c.Severity >= result.Minor || len(c.SLOs) > 0
 			explains := slices.Contains(c.rule.Explains, symptom.Rule) || slices.Contains(c.explains, symptom.Rule) ||
 				c.Rule == symptom.symptomOf || c.reverses && slices.Contains(symptom.rule.Explains, c.Rule)
+			explains = explains && related(c, symptom) ||
+				c.saturates(symptom.pilesUpAt) && !slices.Contains(symptom.rule.Explains, c.Rule)
 			ranksFirst := causeOf[symptom] == nil || compareDiagnostics(c.Diagnostic, causeOf[symptom].Diagnostic) < 0
-			if harmful && !symptom.independent && explains && related(c, symptom) && ranksFirst {
+			if harmful && !symptom.independent && explains && ranksFirst && !stemsFrom(c, symptom) {
 				causeOf[symptom] = c
 			}
 		}
 	}
 	for _, symptom := range p.found {
-		for c := causeOf[symptom]; c != nil; c = causeOf[c] { // A test checks that Explains has no cycles.
+		for c := causeOf[symptom]; c != nil; c = causeOf[c] {
 			symptom.CausedBy, c.SLOs = causeOf[symptom].Rule, union(c.SLOs, symptom.SLOs)
 			// Diagnostics are sorted by their harm, so a cause must have at least that of its symptom to precede it.
 			if symptom.Severity > c.Severity || symptom.Severity == c.Severity && symptom.Weight > c.Weight {
@@ -301,6 +311,14 @@ func (p *pass) linkSymptoms() {
 			}
 		}
 	}
+}
+
+// saturates reports whether f is about a resource of one of the nodes that has no time to spare, or causes most of
+// the delay.
+func (f *finding) saturates(nodes []result.Ref) bool {
+	isResource := f.Area == result.MainThread || f.Area == result.Network
+	return isResource && (f.bottleneck > 0 || f.delay > dominant) &&
+		slices.ContainsFunc(f.Subjects, func(r result.Ref) bool { return slices.Contains(nodes, r) })
 }
 
 // related reports whether a and b can be about the same thing. They cannot if both name keys, slots

@@ -163,3 +163,24 @@ func TestShorterOfTimeoutAndDeadlineIsNamed(t *testing.T) {
 		t.Errorf("%q names the settings %v, want client.deadline first", s.Cause().Message, got)
 	}
 }
+
+func TestMaxClientsIsASymptomOnlyIfConnectionsPileUp(t *testing.T) {
+	for name, test := range map[string]struct {
+		oldNew    []string
+		isSymptom bool
+	}{
+		"one link":           {nil, true},
+		"all links":          {[]string{`"profile"`, "'k:%d'\ncount = 1000", "3k/s", "9k/s"}, true},
+		"main thread":        {[]string{"20KB", "20B", "node.max", "node.costs.speed = 0.01\nnode.max"}, true},
+		"pools too large":    {[]string{"processes = 10", "processes = 10, connections = 100"}, false},
+		"too many processes": {[]string{"processes = 10", "processes = 1000"}, false},
+		"too many workers":   {[]string{`rate = "3k/s"`, "workers = 1000\nthink_time = '100ms'"}, false},
+		"no saturation":      {[]string{"20KB", "20B", "node.max", "network.latency = '150ms'\nnode.max"}, false},
+	} {
+		s := variant(t, "link-fills-maxclients", test.oldNew...)
+		d := s.Diagnostic(result.Info, "maxclients")
+		if d == nil || (d.CausedBy != "") != test.isSymptom || test.isSymptom && s.Cause().Rule != d.CausedBy {
+			t.Errorf("%s: got %+v, and the cause %+v", name, d, s.Cause())
+		}
+	}
+}
