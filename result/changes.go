@@ -173,12 +173,12 @@ type RecoveryChange struct {
 	WorseSeeds int `json:"worse_seeds"`
 
 	Slower bool `json:"slower"` // no seed ends worse, but the median is slower by more than the tolerance
-	Fails  bool `json:"fails"`  // nearly all seeds end worse or recover more slowly, and that is not accepted
+	Fails  bool `json:"fails"`  // more seeds end worse or are slower than chance explains, and that is not accepted
 
 	Accepted bool `json:"accepted,omitzero"` // it would fail or warn without its [Approval]
 }
 
-// Warns reports whether some seeds end worse, but too few for a failure.
+// Warns reports whether some seeds end worse, but so few that it may be chance.
 func (c RecoveryChange) Warns() bool { return !c.Fails && !c.Accepted && c.WorseSeeds > 0 }
 
 // IsUnclear reports whether the recovery looks slower, but the seeds do not confirm it.

@@ -14,14 +14,22 @@ import (
 )
 
 // Recovery times depend on random timers, so a slowdown must be large. Whether clients recover at all
-// can be luck too, so a regression of either kind must show in a clear majority of the seeds.
+// can be luck too, so a regression of either kind must be too frequent to be chance.
 const (
-	minTolerance  = 0.25
-	minSeconds    = 1
-	seeds         = 5
-	clearMajority = 4
-	minSeeds      = 2 // if these show no regression, a clear majority of all seeds is unlikely to
+	minTolerance = 0.25
+	minSeconds   = 1
+	minSeeds     = 2 // all that a change gets if they show no regression
+	maxSeeds     = 32
 )
+
+// significance returns the p-value below which a regression in so many seeds fails. The test is repeated with 4, 8, 16
+// and 32 seeds, so these share a level of 5%. The first gets enough of it to stop if all of its seeds regress.
+func significance(seeds int) float64 {
+	if seeds <= compare.MinSeeds {
+		return 0.02
+	}
+	return 0.01
+}
 
 // A Version is one side of a comparison: a strategy of a scenario, possibly changed.
 type Version struct {
@@ -80,22 +88,22 @@ func (l *Lab) CompareRecoveries(ctx context.Context, versions [2]Version, tolera
 	return changes, nil
 }
 
-// settle sets the change of each comparison, and adds seeds to those that show a regression.
+// settle sets the change of each comparison, and adds seeds to those whose regression may be chance.
 func (l *Lab) settle(ctx context.Context, comparisons []*comparison, firstSeed uint64, tolerance float64) error {
 	if len(comparisons) == 0 {
 		return nil
 	}
 	finished := 0
-	return compare.AddSeeds(minSeeds, seeds, func(n int) (bool, error) {
+	return compare.AddSeeds(minSeeds, maxSeeds, func(n int) (bool, error) {
 		if err := l.runSeeds(ctx, comparisons, firstSeed+uint64(finished), n-finished); err != nil {
 			return false, err
 		}
 		finished = n
 		var suspects []*comparison
 		for _, c := range comparisons {
-			var regressions int
-			c.change, regressions = judge(c.worst[0], c.worst[1], tolerance)
-			if regressions > 0 {
+			var isOpen bool
+			c.change, isOpen = judge(c.worst[0], c.worst[1], tolerance)
+			if isOpen {
 				suspects = append(suspects, c)
 			}
 		}
@@ -195,8 +203,9 @@ func (l *Lab) runSeeds(ctx context.Context, comparisons []*comparison, first uin
 }
 
 // judge compares equally many seeds of each version. It pairs them by rank, so good and bad luck cancel out.
-// It also returns the number of pairs that end worse or recover more slowly.
-func judge(before, after []result.Recovery, tolerance float64) (change result.RecoveryChange, regressions int) {
+// It also reports whether more seeds are worth their cost: a regression may still be chance, but it shows in half of
+// the pairs, or ends in a state that the earlier version never does.
+func judge(before, after []result.Recovery, tolerance float64) (change result.RecoveryChange, isOpen bool) {
 	before = slices.SortedFunc(slices.Values(before), bySeverity)
 	after = slices.SortedFunc(slices.Values(after), bySeverity)
 	var worse, slower []int
@@ -207,11 +216,14 @@ func judge(before, after []result.Recovery, tolerance float64) (change result.Re
 			slower = append(slower, i)
 		}
 	}
-	regressions = len(worse) + len(slower)
+	regressions := slices.Sorted(slices.Values(slices.Concat(worse, slower)))
+	fails := pValue(before, after, regressions) < significance(len(after))
+	last := len(after) - 1
+	isOpen = !fails && (2*len(regressions) >= len(after) || hasWorseOutcome(after[last], before[last]))
 	shown := len(after) / 2 // Show the median seed, unless it would contradict the verdict.
 	if worse != nil {
 		shown = worse[len(worse)/2]
-	} else if regressions >= clearMajority && !slices.Contains(slower, shown) {
+	} else if fails && !slices.Contains(slower, shown) {
 		shown = slower[len(slower)/2]
 	}
 	return result.RecoveryChange{
@@ -220,8 +232,25 @@ func judge(before, after []result.Recovery, tolerance float64) (change result.Re
 		Seeds:      len(after),
 		WorseSeeds: len(worse),
 		Slower:     worse == nil && isSlower(after[shown], before[shown], tolerance),
-		Fails:      regressions >= clearMajority,
-	}, regressions
+		Fails:      fails,
+	}, isOpen
+}
+
+// pValue tests whether the regressions, which are ascending indexes into the sorted recoveries, can be chance. For each
+// one, it compares how many seeds of either version do at least that badly, and it returns the lowest p-value.
+func pValue(before, after []result.Recovery, regressions []int) float64 {
+	p, seeds := 1.0, len(after)
+	for milder, i := range regressions {
+		order := bySeverity
+		if hasWorseOutcome(after[i], before[i]) {
+			order = byOutcome
+		}
+		better, _ := slices.BinarySearchFunc(before, after[i], order)
+		badBefore := seeds - better
+		badAfter := min(seeds-i, badBefore+len(regressions)-milder) // Pairs within the tolerance are no evidence.
+		p = min(p, compare.FisherExact(badBefore, badAfter, seeds))
+	}
+	return p
 }
 
 // worstOf returns the worst recovery in the results of one seed. A cluster in one zone has none for a zone's loss.
@@ -301,9 +330,11 @@ func outcomeOf(r result.Recovery) outcome {
 	return clientsStuck
 }
 
+func byOutcome(a, b result.Recovery) int { return cmp.Compare(outcomeOf(a), outcomeOf(b)) }
+
 // bySeverity orders recoveries from best to worst.
 func bySeverity(a, b result.Recovery) int {
-	return cmp.Or(cmp.Compare(outcomeOf(a), outcomeOf(b)), cmp.Compare(timeNeeded(a), timeNeeded(b)))
+	return cmp.Or(byOutcome(a, b), cmp.Compare(timeNeeded(a), timeNeeded(b)))
 }
 
 // timeNeeded returns the seconds until the recovery or, if the run ends first, those for which a slot is not served.

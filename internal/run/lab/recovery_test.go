@@ -2,9 +2,13 @@ package lab
 
 import (
 	"context"
+	"fmt"
+	"math/rand/v2"
+	"strings"
 	"testing"
 
 	"hotslot/internal/rule"
+	"hotslot/internal/run/compare"
 	"hotslot/internal/run/experiment"
 	"hotslot/internal/scenario"
 	"hotslot/internal/testutil/tier"
@@ -51,33 +55,118 @@ func TestJudge(t *testing.T) {
 		{"late failover instead of none", "eeeee", "lllll", 0, false, false},
 		{"better", "uuuuu", "ccccc", 0, false, false},
 	} {
-		got, _ := judge(recoveries(tt.before), recoveries(tt.after), 0)
-		if got.WorseSeeds != tt.worse || got.Slower != tt.slower || got.Fails != tt.fails {
+		// Each letter stands for two seeds.
+		got, _ := judge(recoveries(tt.before+tt.before), recoveries(tt.after+tt.after), 0)
+		if got.WorseSeeds != 2*tt.worse || got.Slower != tt.slower || got.Fails != tt.fails {
 			t.Errorf("%s: got %+v", tt.name, got)
 		}
 	}
 }
 
-func TestFirstSeedDoesNotDecide(t *testing.T) {
+func TestSeedsAreAddedUntilChanceIsRuledOut(t *testing.T) {
 	const text = `workload.w = { kind = "counter", key = "k", rate = "1k/s" }`
 	versions := [2]Version{{Scenario: parse(t, text)}, {Scenario: parse(t, "title = 'later'\n"+text)}}
-	for runs, wantFailure := range map[string]bool{"ssfsfsfsfs": true, "fffsfsfsfs": true, "fssf": false} {
-		planned := recoveries(runs) // before and after, for each seed in turn
-		l := New(
-			Options{
-				Simulate: func(_ context.Context, s *scenario.Scenario, _ experiment.Options) (*result.Result, error) {
-					i := 2*int(s.Seed-1) + min(1, len(s.Title))
-					var run result.Strategy
-					run.Accounting.Fault = &result.Fault{Recovered: true, RecoveryS: planned[i].Seconds}
-					return &result.Result{Strategies: []result.Strategy{run}}, nil
-				},
-			},
-		)
+	for _, tt := range []struct {
+		name, before, after string // The letters repeat for further seeds.
+		seeds               int
+		fails               bool
+	}{
+		{"no change", "f", "f", 2, false},
+		{"the same luck in other seeds", "fs", "sf", 2, false},
+		{"one slow seed", "f", "sfff", 4, false},
+		{"an unlucky first seed before", "sfffffff", "s", 8, true},
+		{"a lucky first seed after", "f", "fsssssss", 8, true},
+		{"always stuck", "f", "c", 4, true},
+		{"stuck in half of the seeds", "f", "fc", 16, true},
+		{"stuck in a quarter", "f", "cfff", 32, true},
+		{"stuck once", "f", "c" + strings.Repeat("f", 31), 32, false},
+		{"both are stuck now and then", "fffffcfc", "ccfcffff", 8, false},
+	} {
+		planned := [2][]result.Recovery{recoveries(tt.before), recoveries(tt.after)}
+		simulate := func(_ context.Context, s *scenario.Scenario, _ experiment.Options) (*result.Result, error) {
+			all := planned[min(1, len(s.Title))]
+			r := all[int(s.Seed-1)%len(all)]
+			var run result.Strategy
+			run.Accounting.Fault = &result.Fault{Recovered: r.Recovered, RecoveryS: r.Seconds}
+			return &result.Result{Strategies: []result.Strategy{run}}, nil
+		}
+		l := New(Options{Simulate: simulate})
 		got, err := l.CompareRecoveries(t.Context(), versions, 0)
 		const losses = 2 // of a primary and of its host
-		if err != nil || got[0].Fails != wantFailure || l.Runs != losses*len(runs) {
-			t.Errorf("%s: got %+v and error %v after %d runs", runs, got, err, l.Runs)
+		if err != nil || got[0].Fails != tt.fails || l.Runs != losses*len(versions)*tt.seeds {
+			t.Errorf("%s: got %+v and error %v after %d runs", tt.name, got, err, l.Runs)
 		}
+	}
+}
+
+func TestRatesOfFailure(t *testing.T) {
+	tier.Slow(t)
+	const trials = 5000
+	random := rand.New(rand.NewPCG(1, 2))
+	draw := func(stuck float64) result.Recovery {
+		seconds := 6 + 3*random.Float64()
+		if random.Float64() < stuck {
+			return result.Recovery{Seconds: 65, OutageSeconds: seconds}
+		}
+		return result.Recovery{Recovered: true, Seconds: seconds}
+	}
+	for _, tt := range []struct {
+		before, after float64 // the probability of getting stuck
+		least, most   float64 // the share of the comparisons that fail
+	}{
+		{0, 0, 0, 0.001},
+		{0.1, 0.1, 0, 0.005},
+		{0.25, 0.25, 0, 0.01},
+		{0.5, 0.5, 0, 0.02},
+		{0, 0.5, 0.73, 1}, // In a quarter of them, the first two seeds show nothing.
+		{0.1, 0.9, 0.9, 1},
+	} {
+		failed := 0.0
+		for range trials {
+			var before, after []result.Recovery
+			_ = compare.AddSeeds(minSeeds, maxSeeds, func(n int) (bool, error) {
+				for len(after) < n {
+					before = append(before, draw(tt.before))
+					after = append(after, draw(tt.after))
+				}
+				change, isOpen := judge(before, after, 0)
+				if change.Fails {
+					failed++
+				}
+				return isOpen, nil
+			})
+		}
+		if share := failed / trials; share < tt.least || share > tt.most {
+			t.Errorf("%+v: a share of %v fails", tt, share)
+		}
+	}
+}
+
+// With this timeout, the clients get stuck in about half of the failovers.
+func TestStuckInSomeSeeds(t *testing.T) {
+	tier.Slow(t)
+	const text = `duration = "1s"
+cluster = { kind = "sentinel", replicas = 2, down_after = "5s" }
+client = { library = "redis-py", timeout = %q }
+workload.api = { kind = "keys", keys = "k:%%d", count = 100, rate = "50/s", mix = { get = 0.7, set = 0.3 } }
+
+[workload.jobs]
+kind = "queue"
+keys = "q:%%d"
+rate = "10/s"
+consumers = %d
+processing_time = "10ms"
+block_timeout = "1s"
+`
+	changes, err := New(Options{}).CompareRecoveries(t.Context(), [2]Version{
+		{Scenario: parse(t, fmt.Sprintf(text, "3s", 5))},
+		{Scenario: parse(t, fmt.Sprintf(text, "500ms", 400))},
+	}, 0)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if got := changes[0]; !got.Fails || !got.Before.Recovered || got.After.Recovered || got.WorseSeeds == got.Seeds {
+		t.Errorf("got %+v, want a failure for clients that are stuck in some seeds", got)
 	}
 }
 
