@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"slices"
 	"sync"
-	"time"
 
 	"hotslot/internal/patch"
 	"hotslot/internal/run/experiment"
@@ -23,7 +22,7 @@ const (
 	clearMargin     = 1.3 // least factor between a limit and the values on either side of it
 
 	// Advice takes dozens of runs, so a case must be cheap.
-	maxEstimatedCPU = 50 * time.Millisecond
+	maxEstimatedCPU = 30_000 * scenario.CPUPerOperation
 	maxCommands     = 300_000
 )
 

@@ -13,7 +13,7 @@ import (
 
 // This file chooses the duration of a scenario that does not state one.
 
-// maxDefaultWork is the size up to which such a run grows; see [Settings.Work]. It takes a few seconds to simulate.
+// maxDefaultWork is the size up to which such a run grows; see [Settings.Work]. It takes about a CPU-minute.
 const maxDefaultWork = 20e6
 
 // FullDuration returns a duration that covers every step and event of s, one round of each job, all flushes, and

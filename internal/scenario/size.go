@@ -14,7 +14,7 @@ import (
 // Limits on the size of a single run.
 const (
 	maxRunTime    = 10 * 24 * time.Hour
-	maxOperations = 1e10      // open-loop operations; about an hour of CPU time
+	maxOperations = 1e10      // open-loop operations; about eight hours of CPU time
 	maxWorkers    = 1_000_000 // per workload
 	maxRunBytes   = 8e9
 )
@@ -268,19 +268,6 @@ func (w *Workload) jobsPerOperation() (most float64) {
 	return most
 }
 
-// estimateCPU estimates the CPU time of one run from its operations and cluster bus
-// packets. Each node pings every other node twice per node timeout.
-func (s *Settings) estimateCPU() time.Duration {
-	const perOperation, perPacket = 200 * time.Nanosecond, 230 * time.Nanosecond
-	packets := 0.0
-	if s.Cluster.Gossip && s.Cluster.HasSlots() {
-		nodes := float64(s.Cluster.numNodes())
-		packets = nodes * nodes * 4 / max(time.Millisecond, s.Cluster.NodeTimeout).Seconds() * s.runTime().Seconds()
-	}
-	total := float64(s.operations()*float64(perOperation)) + float64(packets*float64(perPacket))
-	return time.Duration(min(total, 1<<62))
-}
-
 // EstimateMemory returns the estimated memory use of the largest run, in bytes.
 // Concurrent runs each need their own memory.
 func (s *Scenario) EstimateMemory() int64 {
@@ -292,12 +279,15 @@ func (s *Scenario) EstimateMemory() int64 {
 	return int64(most)
 }
 
-// EstimateCPU returns the estimated total CPU time of all runs. It ignores closed-loop
-// workloads, whose rate is not known in advance.
+// CPUPerOperation is the typical CPU time that it takes to simulate one operation of [Settings.Work] at production
+// rates. The measurements are in dev/performance.md.
+const CPUPerOperation = 3 * time.Microsecond
+
+// EstimateCPU returns the estimated CPU time of one run for each strategy and seed.
 func (s *Scenario) EstimateCPU() time.Duration {
 	sum := 0.0
 	for i := range s.Strategies {
-		sum += float64(float64(s.Strategies[i].Settings.estimateCPU()) * float64(s.Seeds))
+		sum += float64(s.Strategies[i].Settings.Work() * float64(s.Seeds))
 	}
-	return time.Duration(min(sum, 1<<62))
+	return time.Duration(min(sum*float64(CPUPerOperation), 1<<62))
 }

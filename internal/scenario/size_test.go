@@ -74,3 +74,25 @@ func TestPipelinesCountAsMemory(t *testing.T) {
 		t.Errorf("the estimate is %d bytes, want at least 2 GB", got)
 	}
 }
+
+// The range allows for 2 to 4 µs per operation, which is what runs at production rates take; see dev/performance.md.
+func TestEstimateCPU(t *testing.T) {
+	const text = `duration = "1h"
+cluster = { primaries = 15, replicas = 1 }
+workload.items = { keys = "item:%%d", count = 1_000_000, %s }
+`
+	for _, load := range []string{ // Each has 1.8 billion operations or keys.
+		`kind = "keys", rate = "500k/s"`,
+		`kind = "keys", workers = 50_000, think_time = "100ms"`,
+		`kind = "batch", command = "mget", size = 20, rate = "25k/s"`,
+	} {
+		s, err := Parse("f", fmt.Appendf(nil, text, load), Options{})
+		if err != nil {
+			t.Fatal(err)
+		}
+		notes := strings.Join(s.Notes(), "\n")
+		if got := s.EstimateCPU(); got.Hours() < 1 || got.Hours() > 2 || !strings.Contains(notes, "of CPU time") {
+			t.Errorf("%s: got %v and the notes %q, want a note of one to two hours", load, got, notes)
+		}
+	}
+}

@@ -13,7 +13,7 @@ import (
 // Limits on the seeds of a comparison. They do not apply to those that a file asks for, or to [compare.MinSeeds].
 const (
 	mostSeeds  = 32
-	mostEvents = 400e6 // of both versions together, which take about two CPU-minutes
+	mostEvents = 400e6 // of both versions together, which take about six CPU-minutes
 )
 
 // runs holds the simulations by which two versions are compared.
