@@ -37,7 +37,7 @@ func Advice(a *result.Advice, withDetails bool) *doc.Document {
 	}
 	// The reason why an option misses is left to the details, but not that its numbers are incomplete.
 	noted := slices.DeleteFunc(r.Ordered(), func(s *result.Strategy) bool {
-		return s != &r.Strategies[0] && s.SLO.NeededS == 0
+		return s != &r.Strategies[0] && s.SLO.Needs().DurationS == 0
 	})
 	d.Add(doc.Block{Lines: noteLines(r, noted)})
 	for _, m := range a.Mitigations {
@@ -64,7 +64,7 @@ func Shortlist(a *result.Advice) *result.Result {
 	for _, m := range a.Mitigations {
 		s := a.Result.Strategy(m.Name)
 		isRunnerUp := r.Decision != nil && r.Decision.RunnerUp == m.Name
-		isOpen := s.SLO.NeededS > 0 && s.SLO.Verdict == result.Inconclusive && couldBeat(s, lead)
+		isOpen := s.SLO.Needs().DurationS > 0 && couldBeat(s, lead)
 		if m.Recommended || isRunnerUp || isOpen || m.Name == a.Stopgap {
 			r.Strategies, r.Order = append(r.Strategies, *s), append(r.Order, m.Name)
 		}
@@ -113,7 +113,7 @@ func adviceDetails(a *result.Advice) []doc.Block {
 // adviceSLOLines returns the SLO, and the events that the runs did not reach.
 func adviceSLOLines(r *result.Result) []doc.Line {
 	original := &result.Result{Strategies: r.Strategies[:1]}
-	return slices.Concat(sloLines(r), cautionLines(r.Ordered(), &r.Strategies[0]),
+	return slices.Concat(sloLines(r), doubtLines(r.Ordered()),
 		findingLines(original, rule.MissedEvent, "NOT TESTED"))
 }
 

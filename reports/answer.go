@@ -2,10 +2,8 @@ package reports
 
 import (
 	"cmp"
-	"fmt"
 	"slices"
 
-	"hotslot/internal/metric"
 	"hotslot/internal/rule"
 	"hotslot/internal/text"
 	"hotslot/reports/doc"
@@ -25,7 +23,7 @@ func openingLines(r *result.Result) []doc.Line {
 // closingLines returns the SLO and the caveats of the run.
 func closingLines(r *result.Result) []doc.Line {
 	rows := r.Ordered()
-	return slices.Concat(headroomLines(rows), sloLines(r), cautionLines(rows, &r.Strategies[r.Baseline]), caveats(r))
+	return slices.Concat(headroomLines(rows), sloLines(r), caveats(r))
 }
 
 // subjectOf returns the strategy whose finding leads the report.
@@ -73,55 +71,10 @@ func resultLines(r *result.Result, conclusion string, more ...string) []doc.Line
 	return lines
 }
 
-// caveats returns warnings about things that the averages hide: an outlier seed, an
-// event that never fired, or a run that was too short, has not settled or lacks keys.
+// caveats returns the doubts, and the findings that an event never fired or that a run is too short for its throughput.
 func caveats(r *result.Result) []doc.Line {
-	return slices.Concat(worstSeeds(r), findingLines(r, rule.MissedEvent, "NOT TESTED"),
-		findingLines(r, rule.LongCycle, "SHORT RUN"), unsettledLines(r), sampleLines(r))
-}
-
-// sampleLines warns of the workloads whose sample of keys distorts the results.
-func sampleLines(r *result.Result) []doc.Line {
-	var all messageGroups
-	for _, s := range r.Ordered() {
-		if len(s.SLO.Sampled) > 0 {
-			all.add(s.Name, "only a sample of the keys of "+text.List(s.SLO.Sampled)+
-				" fits, so misses, cache hits and the load that depends on them can be far off")
-		}
-	}
-	return all.lines("SAMPLED")
-}
-
-// highestSeed returns the highest value of a metric in any run, and the seed of that run.
-func highestSeed(runs []result.SeedMetrics, id metric.ID) (highest float64, seed uint64) {
-	for _, run := range runs {
-		if v := run.Values[result.MetricKey{ID: id}]; v > highest {
-			highest, seed = v, run.Seed
-		}
-	}
-	return highest, seed
-}
-
-// worstSeeds reports, for each strategy, the seed whose outage is far above the mean. If
-// there is none, it looks for a seed with an unusually high error rate.
-func worstSeeds(r *result.Result) (lines []doc.Line) {
-	const outlierFactor = 1.5
-	label := "WORST SEED"
-	for _, s := range r.Ordered() {
-		outage, outageSeed := highestSeed(s.Runs, metric.OutageLongest)
-		errorRate, errorSeed := highestSeed(s.Runs, metric.ErrorsRate)
-		var msg string
-		switch {
-		case s.Control != nil && outage > max(1e6, outlierFactor*s.Control.Longest.Mean):
-			msg = fmt.Sprintf("an outage of %s with seed %d", text.Micros.Number(outage), outageSeed)
-		case errorRate > max(0.01, outlierFactor*s.Errors.Rate):
-			msg = fmt.Sprintf("%s errors with seed %d", text.Percent(errorRate), errorSeed)
-		default:
-			continue
-		}
-		lines, label = append(lines, line(label, s.Name+": "+msg+".")), ""
-	}
-	return lines
+	return slices.Concat(doubtLines(r.Ordered()), findingLines(r, rule.MissedEvent, "NOT TESTED"),
+		findingLines(r, rule.LongCycle, "SHORT RUN"))
 }
 
 // findingLines returns a line for each distinct finding of the given rule. It names the

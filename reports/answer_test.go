@@ -141,35 +141,6 @@ func TestFailoverStepsClaimNoRecovery(t *testing.T) {
 	}
 }
 
-func TestSeedsThatTheMeanHides(t *testing.T) {
-	for _, test := range []struct {
-		verdict  result.Verdict
-		eachSeed bool
-		failed   int
-		want     []doc.Line
-	}{
-		{result.Pass, false, 5, []doc.Line{
-			line("CAUTION", "a: 5 of 40 seeds miss the limit on recovery time, with 12.3 s at worst."),
-		}},
-		{result.Pass, false, 0, nil},
-		{result.Pass, true, 5, nil}, // The objective allows for them.
-		{result.Fail, false, 5, nil},
-	} {
-		limit := result.Threshold{
-			Condition: result.Condition{Label: "recovery time", Op: result.Less, Low: 11e6, EachSeed: test.eachSeed},
-			Unit:      "us", Value: 10e6, Verdict: result.Pass, N: 40, FailedSeeds: test.failed,
-		}
-		if test.failed > 0 {
-			limit.Worst = new(result.Number(12.3e6))
-		}
-		slo := result.SLO{Verdict: test.verdict, Thresholds: []result.Threshold{limit}}
-		got := sloLines(&result.Result{Strategies: []result.Strategy{{Name: "a", SLO: slo}}})[1:]
-		if !slices.Equal(got, test.want) {
-			t.Errorf("got %q, want %q", got, test.want)
-		}
-	}
-}
-
 // A strategy that only improved is not listed as a regression.
 func TestRegressionList(t *testing.T) {
 	c := &result.Changes{Verdict: result.Fail, Strategies: []result.StrategyChanges{
@@ -198,20 +169,6 @@ func TestOngoingOutage(t *testing.T) {
 
 func TestAnnotationsHaveNoControlCharacters(t *testing.T) {
 	if got := githubText("a\x1b[2J\nb"); got != "a [2J%0Ab" {
-		t.Errorf("got %q", got)
-	}
-}
-
-func TestWorstSeed(t *testing.T) {
-	withOutage := func(name string, worst float64) result.Strategy {
-		return result.Strategy{Name: name, Control: &result.Control{Longest: result.One(5.8e6)},
-			Runs: []result.SeedMetrics{
-				{Seed: 1, Values: map[result.MetricKey]float64{{ID: metric.OutageLongest}: 5e6}},
-				{Seed: 11, Values: map[result.MetricKey]float64{{ID: metric.OutageLongest}: worst}},
-			}}
-	}
-	got := caveats(&result.Result{Strategies: []result.Strategy{withOutage("near", 6e6), withOutage("far", 17.2e6)}})
-	if len(got) != 1 || got[0].Text != "far: an outage of 17.2 s with seed 11." {
 		t.Errorf("got %q", got)
 	}
 }

@@ -30,7 +30,7 @@ func Explain(c *result.Capacity) {
 func describeBottleneck(c *result.StrategyCapacity) string {
 	l := &c.Limit
 	name := NameBottleneck(c)
-	if l.Culprit == nil || lacksEvidence(l.Strategy) {
+	if l.Culprit == nil || l.IsVoid() {
 		return name
 	}
 	clause := describeCulprit(l.Strategy, l.Culprit)
@@ -48,7 +48,7 @@ func NameBottleneck(c *result.StrategyCapacity) string {
 		return ExplainLimit(c)
 	}
 	d := l.Cause()
-	if d == nil || len(l.Strategy.Uncovered) > 0 || lacksEvidence(l.Strategy) {
+	if d == nil || len(l.Strategy.Uncovered) > 0 || l.IsVoid() {
 		return ExplainLimit(c)
 	}
 	nodes, where := d.Refs(result.NodeRef), ""
@@ -84,7 +84,7 @@ func ExplainLimit(c *result.StrategyCapacity) string {
 	switch {
 	case s == nil:
 		return ""
-	case lacksEvidence(s):
+	case c.Limit.IsVoid():
 		return "Not found: the run " + describeVerdict(&s.SLO)
 	case t != nil && t.Quantity.Metric == metric.MemoryNeeded:
 		return fmt.Sprintf("The fullest primary needs %.1f%% of maxmemory", 100*s.Cost.MemoryNeeded)
@@ -103,14 +103,6 @@ func ExplainLimit(c *result.StrategyCapacity) string {
 		return fmt.Sprintf("The busiest node is %s, at %s CPU", s.Label(n.ID), text.Percent(n.Utilization))
 	}
 	return ""
-}
-
-// lacksEvidence reports whether s meets every limit, but has no verdict because something is unfinished or left out.
-func lacksEvidence(s *result.Strategy) bool {
-	isOmitted := func(t result.Threshold) bool { return t.Omits.Kind != "" }
-	isUnmet := func(t result.Threshold) bool { return t.Verdict != result.Pass && !isOmitted(t) }
-	hasGap := len(s.SLO.Unfinished) > 0 || slices.ContainsFunc(s.SLO.Thresholds, isOmitted)
-	return hasGap && !slices.ContainsFunc(s.SLO.Thresholds, isUnmet)
 }
 
 // Capacity returns the report on a capacity search.
@@ -157,9 +149,9 @@ func capacitySections(c *result.Capacity) []doc.Block {
 	}
 	var tooLarge []string
 	for _, strategy := range c.Strategies {
-		if strategy.Certainty == result.StartDependent && strategy.Unsettled != nil {
+		if strategy.Certainty == result.StartDependent {
 			s.Add("UNSETTLED", "The answer for "+strategy.Name+" is not confirmed, because it depends on the start "+
-				"of the run: "+describeUnsettled(strategy.Unsettled)+".")
+				"of the run.")
 		} else if strategy.Certainty != result.Confirmed && strategy.Certainty != result.Undecided {
 			tooLarge = append(tooLarge, strategy.Name)
 		}
@@ -170,7 +162,7 @@ func capacitySections(c *result.Capacity) []doc.Block {
 	}
 	s.Add("SLO", limitList(c))
 	s.Lines = append(s.Lines, reservedHeadroom(c)...)
-	var leftOut, catches, cautions messageGroups
+	var leftOut, catches, doubts messageGroups
 	for _, strategy := range c.Strategies {
 		all := catchesOf(&result.Strategy{OtherQuestion: strategy.OtherQuestion, Caveats: strategy.Caveats})
 		isInAnswer := strategy.Name == c.Winner && c.Vary == ""
@@ -180,11 +172,9 @@ func capacitySections(c *result.Capacity) []doc.Block {
 		if list := LeftOut(&strategy.Target); list != "" {
 			leftOut.add(strategy.Name, list)
 		}
-		for _, msg := range describeCautions(strategy.Cautions) {
-			cautions.add(strategy.Name, msg)
-		}
+		doubts.addDoubts(strategy.Name, strategy.Doubts)
 	}
-	s.Lines = slices.Concat(s.Lines, cautions.lines("CAUTION"), catches.lines("CAVEAT"), leftOut.lines("LEFT OUT"))
+	s.Lines = slices.Concat(s.Lines, doubts.lines(doubtLabel), catches.lines("CAVEAT"), leftOut.lines("LEFT OUT"))
 	if c.Killed != "" {
 		s.Add("FAILURE", c.Killed+" (the SLO must be met again within the limit on recovery_time)")
 	}
@@ -389,7 +379,7 @@ func loadAnswer(c *result.Capacity) string {
 	var winner string
 	if i := slices.IndexFunc(c.Strategies, func(s result.StrategyCapacity) bool { return s.Name == c.Winner }); i >= 0 {
 		best, bound := &c.Strategies[i], "up to"
-		if best.IsUnlimited() || best.Limit.Strategy != nil && lacksEvidence(best.Limit.Strategy) {
+		if best.IsUnlimited() || best.Limit.IsVoid() {
 			bound = "at least"
 		}
 		winner = withCaveats(fmt.Sprintf("%s handles %s %s, which is %gx the current load",
@@ -415,10 +405,10 @@ func describeUndecided(s *result.StrategyCapacity) string {
 	if s.Limit.SLO.Expr != "" {
 		about = " on " + DescribeObjective(s.Limit.SLO)
 	}
-	if t := s.Limit.Measured; t != nil && t.NeedsSeeds() {
+	if t := s.Limit.Measured; t != nil && t.VoidedBy == result.WideInterval {
 		remedy = " Add seeds with --seeds, or raise the duration."
 	} else if run := s.Limit.Strategy; run != nil {
-		about = " on " + listDeciding(&run.SLO)
+		return "The run of " + s.Name + " " + describeVerdict(&run.SLO) + "."
 	}
 	return fmt.Sprintf("The runs of %s are inconclusive%s.%s", s.Name, about, remedy)
 }

@@ -86,7 +86,7 @@ func changeNotes(c *result.Changes) []doc.Line {
 		notes(c, "AS BEFORE", misses(result.StatusStillFailing, anyTopic)),
 		notes(c, "UNCONFIRMED", recoveryNotes(result.RecoveryChange.IsUnclear)),
 		changeWarnings(c),
-		notes(c, "CAUTION", func(s *result.StrategyChanges) []string { return cautionsOf(s.After) }),
+		notes(c, doubtLabel, describeKnownDoubts),
 		notes(c, "CATCH", func(s *result.StrategyChanges) []string { return s.Catches }),
 		notes(c, "LOAD", describeLoadChange),
 		notes(c, "NOTE", describeOwnQuestions),

@@ -90,9 +90,11 @@ func TestChangesTables(t *testing.T) {
 }
 
 func TestUnconfirmedExpectation(t *testing.T) {
-	miss := result.Miss{Verdict: result.Inconclusive, NeededS: 52, IsNew: true}
+	bound := result.Doubt{Kind: result.LowerBound, Effect: result.Voids, Needs: result.Extent{DurationS: 52, CPUS: 19}}
+	miss := result.Miss{Verdict: result.Inconclusive, Doubts: result.Doubts{bound}, IsNew: true}
 	wantTitle(t, comparison(result.StrategyChanges{Misses: []result.Miss{miss}}),
-		`Inconclusive: the run does not confirm the miss that expect = "miss" declares (try duration = "52s")`)
+		`Inconclusive: the run does not confirm the miss that expect = "miss" declares; `+
+			"try --duration 52s (about 20 s of CPU time)")
 }
 
 func TestOverloadIsPutInWords(t *testing.T) {

@@ -22,17 +22,17 @@ func Conclusion(r *result.Result) string {
 func conclude(r *result.Result) (choice, price string) {
 	base, lead := &r.Strategies[r.Baseline], r.Lead()
 	switch {
-	case len(base.SLO.Invented) > 0:
+	case base.SLO.Doubts.Has(result.InventedInput):
 		return DescribeInvented(&r.Scenario.Evidence), ""
 	case lead == nil && (len(r.Strategies) == 1 || base.SLO.IsMet()):
 		return base.Name + " " + describeOutcome(base) + ".", ""
 	case lead == nil:
 		return noneMeets(r) + ".", ""
 	}
-	gain := lead.Name + " " + describeGain(r, lead, base)
+	gain := lead.Name + " " + describeGain(r, lead, base) + doubtClause(&lead.SLO)
 	switch {
 	case base.SLO.IsMet():
-		gain = base.Name + " already meets the SLO. " + gain
+		gain = base.Name + " already meets the SLO" + doubtClause(&base.SLO) + ". " + gain
 	case !lead.SLO.IsMet():
 		gain = noneMeets(r) + ". " + gain
 	}
@@ -42,6 +42,7 @@ func conclude(r *result.Result) (choice, price string) {
 // shortfalls says why a strategy comes second, for each term of the order that leaves it a real choice.
 var shortfalls = map[result.Term]string{
 	result.ByCapacity: "handles less load",
+	result.ByDoubt:    "is in doubt",
 	result.ByHeadroom: "has almost no headroom",
 	result.ByDataRisk: "can lose or duplicate data",
 	result.ByCost:     "costs more",
@@ -106,7 +107,7 @@ func noneMeets(r *result.Result) string {
 
 // describeOutcome returns a predicate with the verdict on s, and the main reason for a miss.
 func describeOutcome(s *result.Strategy) string {
-	verdict := verdictWords[s.SLO.Verdict]
+	verdict := verdictWords[s.SLO.Verdict] + doubtClause(&s.SLO)
 	switch t := mainMiss(s); {
 	case s.NoOperations() && !s.Idle:
 		return verdict + ": no operations were scheduled in the measurement window"
@@ -162,7 +163,7 @@ func describeGain(r *result.Result, s, base *result.Strategy) string {
 	}
 	switch {
 	case now == nil || now.Never || now.AtLeast || s.Overloaded:
-	case was.Caps(metric.Overloaded) && (now.Verdict == result.Inconclusive || len(s.SLO.Unfinished) > 0):
+	case was.Caps(metric.Overloaded) && (now.Verdict == result.Inconclusive || s.SLO.Gaps(result.TimeRoot) != nil):
 		return "may keep up with the load"
 	case was.Caps(metric.Overloaded):
 		return describeKeepingUp(s)
@@ -358,7 +359,7 @@ func noteLines(r *result.Result, rows []*result.Strategy) []doc.Line {
 	leading := cmp.Or(subjectOf(r).Cause(), new(result.Diagnostic))
 	for _, s := range rows {
 		switch p := s.Problem(); {
-		case s.SLO.Verdict == result.Inconclusive && len(s.SLO.Invented) == 0: // The conclusion covers all of those.
+		case s.SLO.Verdict == result.Inconclusive && !s.SLO.Doubts.Has(result.InventedInput): // RESULT says that.
 			open.add(s.Name, listDeciding(&s.SLO))
 		case s.SLO.Verdict == result.Fail && p != nil && !repeats(p, leading):
 			i := slices.IndexFunc(groups, func(g []*result.Strategy) bool { return repeats(p, g[0].Problem()) })

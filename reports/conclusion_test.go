@@ -59,7 +59,7 @@ func TestConclusion(t *testing.T) {
 	undecided.SLO.Thresholds[0].Quantity.Metric = metric.Overloaded
 	unflushed := keepsUp
 	unflushed.SLO.Verdict = result.Inconclusive
-	unflushed.SLO.Unfinished = []result.Ref{{Kind: result.WorkloadRef, Name: "views"}}
+	unflushed.SLO.Doubts = result.Doubts{{Root: result.TimeRoot, Effect: result.Voids}}
 	spared := passes("a", 3, 0)
 	spared.Improves, spared.OtherQuestion = false, []result.TradeOff{{Kind: result.EventOff, Subject: "crash"}}
 	type rows = []result.Strategy

@@ -18,7 +18,8 @@ import (
 // utilization, whose subject is a node. The time is the start of the bucket, in seconds
 // since the start of the run. Buckets without operations have no p99_us row.
 //
-// A row with the metric partial precedes the series of an interrupted run.
+// A row with the metric partial precedes the series of an interrupted run. A row with the metric doubt precedes
+// those of a strategy for each of its doubts, whose kind is the subject.
 func CSV(w io.Writer, results ...*result.Result) error {
 	c := &seriesWriter{csv: csv.NewWriter(w)}
 	c.csv.Write([]string{"scenario", "strategy", "metric", "subject", "time_s", "value"})
@@ -48,6 +49,9 @@ func (c *seriesWriter) labels(strategy, metric, subject string) []string {
 }
 
 func (c *seriesWriter) strategy(s *result.Strategy) {
+	for _, d := range s.SLO.Doubts.With(result.Voids, result.Marks, result.Informs) {
+		c.csv.Write(append(c.labels(s.Name, "doubt", string(d.Kind)), "", "1"))
+	}
 	width := s.Series.Bucket
 	c.series(s.Name, "throughput_per_s", "", width, s.Series.Throughput, true)
 	c.series(s.Name, "p99_us", "", width, s.Series.P99, false)

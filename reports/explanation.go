@@ -20,7 +20,7 @@ func Winner(r *result.Result) *result.Strategy {
 }
 
 // Explanation returns the lines that let a chart stand alone: the baseline's problem, the action and the price of
-// the [Winner] if the baseline needs a fix, and a lack of headroom. Each may be missing.
+// the [Winner] if the baseline needs a fix, its doubts, and a lack of headroom. Each may be missing.
 func Explanation(r *result.Result) (lines []doc.Line) {
 	base := &r.Strategies[r.Baseline]
 	if base.Problem() != nil && !causeDependsOnGuess(&r.Scenario.Evidence, base) {
@@ -32,6 +32,9 @@ func Explanation(r *result.Result) (lines []doc.Line) {
 			fix += ": " + action
 		}
 		lines = append(lines, line("Fix", fix+"."+describePrice(s, base)))
+	}
+	if s := cmp.Or(Winner(r), base); s.SLO.IsInDoubt() {
+		lines = append(lines, line("Doubt", s.Name+" "+describeVerdict(&s.SLO)+"."))
 	}
 	for _, caution := range headroomLines(r.Ordered()) {
 		lines = append(lines, line("Caution", caution.Text))

@@ -2,7 +2,6 @@ package reports
 
 import (
 	"fmt"
-	"slices"
 	"strings"
 
 	"hotslot/internal/text"
@@ -67,7 +66,7 @@ func describeFault(s *result.Strategy, f *result.Fault, failed string) string {
 
 // recoveryClause says when service recovers, or what its state is at the end of the run.
 func recoveryClause(s *result.Strategy, f *result.Fault) string {
-	isCutShort := slices.Contains(s.SLO.Unfinished, result.Ref{Kind: result.EventRef, Name: f.Trigger.Event})
+	isCutShort := s.SLO.Doubts.Has(result.UnfinishedEvent, result.Ref{Kind: result.EventRef, Name: f.Trigger.Event})
 	switch {
 	case f.Recovered && f.RecoveryS == 0 && isCutShort:
 		return "the run ends too early to show the effect"

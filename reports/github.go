@@ -1,16 +1,18 @@
 package reports
 
 import (
+	"cmp"
 	"fmt"
 	"io"
 	"slices"
 	"strings"
 
 	"hotslot/internal/text"
+	"hotslot/reports/doc"
 	"hotslot/result"
 )
 
-// GitHub writes a GitHub Actions annotation for each strategy or assertion that did not pass,
+// GitHub writes a GitHub Actions annotation for each strategy or assertion that did not pass, and for each doubt,
 // followed by a summary line. The path is that of the scenario file within the
 // repository.
 func GitHub(w io.Writer, path string, r *result.Result) error {
@@ -27,21 +29,36 @@ func GitHub(w io.Writer, path string, r *result.Result) error {
 		fmt.Fprintf(&b, "::%s file=%s,line=%d,title=%s::%s\n", command, githubProperty(path), max(1, c.line),
 			githubProperty(c.strategy+": "+c.name+" "+msg), githubText(c.message()))
 	}
+	annotateDoubts(&b, path, r.Scenario.SLOLine, doubtLines(r.Ordered()))
 	b.WriteString(text.Defuse(text.Clean(path+": "+runStatus(r)) + "\n"))
 	_, err := io.WriteString(w, b.String())
 	return err
 }
 
+// annotateDoubts writes a notice on the given line of a file for each of the doubts.
+func annotateDoubts(b *strings.Builder, path string, line int, doubts []doc.Line) {
+	for _, l := range doubts {
+		fmt.Fprintf(b, "::notice file=%s,line=%d,title=doubt::%s\n", githubProperty(path), max(1, line), githubText(l.Text))
+	}
+}
+
 // GitHubChanges writes GitHub Actions annotations if a comparison blocks the change: one on each changed line or, if
-// no setting has changed, on the SLO. The path is that of the second scenario file within the repository.
+// no setting has changed, on the SLO. Each doubt gets a notice in any case.
+// The path is that of the second scenario file within the repository.
 func GitHubChanges(w io.Writer, path string, c *result.Changes) error {
 	const maxAnnotations = 10 // GitHub shows no more for one step
-	if !c.Status().Blocks() {
-		return nil
-	}
 	c = result.Rounded(c)
-	msg, _ := changesStatus(c)
+	var later []*result.Strategy
+	for _, s := range c.Strategies {
+		later = append(later, cmp.Or(s.After, new(result.Strategy)))
+	}
 	var b strings.Builder
+	annotateDoubts(&b, path, c.After.SLOLine, doubtLines(later))
+	if !c.Status().Blocks() {
+		_, err := io.WriteString(w, b.String())
+		return err
+	}
+	msg, _ := changesStatus(c)
 	annotate := func(line int, title string) {
 		fmt.Fprintf(&b, "::error file=%s,line=%d,title=%s::%s\n",
 			githubProperty(path), line, githubProperty(title), githubText(msg))

@@ -34,7 +34,7 @@ func answerLines(r *result.Result) []doc.Line {
 	base := &r.Strategies[r.Baseline]
 	choice, price := conclude(r)
 	parts := []string{choice, strings.TrimSpace(price)}
-	if s := Winner(r); s != nil && !base.SLO.IsMet() && len(base.SLO.Invented) == 0 {
+	if s := Winner(r); s != nil && !base.SLO.IsMet() && !base.SLO.Doubts.Has(result.InventedInput) {
 		if action, isInWords := describeAction(s, base); isInWords {
 			parts = slices.Insert(parts, 0, text.Capitalize(action))
 		}

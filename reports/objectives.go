@@ -2,7 +2,6 @@ package reports
 
 import (
 	"cmp"
-	"fmt"
 	"slices"
 	"strings"
 
@@ -83,8 +82,7 @@ func decidingObjectives(s *result.Strategy) []result.Threshold {
 	})
 }
 
-// sloLines states the SLO, and the seeds that miss it unnoticed. It mentions a default only if some strategy does
-// not meet it.
+// sloLines states the SLO. It mentions a default only if some strategy does not meet it.
 func sloLines(r *result.Result) []doc.Line {
 	var stated, defaults, jobs []string
 	hasSteps := false
@@ -106,27 +104,7 @@ func sloLines(r *result.Result) []doc.Line {
 	} else if jobs != nil {
 		msg += ". The peak is " + rounds
 	}
-	return append([]doc.Line{line("SLO", msg)}, missedSeedLines(r)...)
-}
-
-// missedSeedLines warns of the strategies that meet the SLO although some seeds miss a stated limit on the mean.
-func missedSeedLines(r *result.Result) []doc.Line {
-	var all messageGroups
-	for _, s := range r.Ordered() {
-		for _, t := range s.SLO.Thresholds {
-			if !s.SLO.IsMet() || t.IsDefault || t.EachSeed || t.Worst == nil {
-				continue
-			}
-			verb := "miss"
-			if t.FailedSeeds == 1 {
-				verb = "misses"
-			}
-			worst := text.MetricUnit(t.Quantity.Metric, t.Unit).Short(float64(*t.Worst))
-			all.add(s.Name, fmt.Sprintf("%d of %d seeds %s the limit on %s, with %s at worst",
-				t.FailedSeeds, t.N, verb, objectiveName(&t), worst))
-		}
-	}
-	return all.lines("CAUTION")
+	return []doc.Line{line("SLO", msg)}
 }
 
 // describeSLO joins the objectives that the user has stated, and the defaults that are worth mentioning.

@@ -1,7 +1,6 @@
 package reports
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -35,32 +34,19 @@ func describeThreshold(t result.Threshold) string {
 
 // explainMiss says why a strategy fails or is inconclusive.
 func explainMiss(m result.Miss) string {
+	isGap := func(d result.Doubt) bool { return !d.Kind.IsInValue() }
+	statement := ""
 	switch {
 	case m.Threshold != nil && m.Verdict == result.Inconclusive && m.Threshold.AtLeast:
-		return describeThreshold(*m.Threshold) + ", because the run ends too early" +
-			cmp.Or(tryDuration(m), " (raise duration)")
+		statement = describeThreshold(*m.Threshold) + ", because the run ends too early"
 	case m.Threshold != nil:
-		return describeThreshold(*m.Threshold)
+		statement = describeThreshold(*m.Threshold)
 	case m.Verdict == result.Fail:
-		return `the SLO is met, although the file has expect = "miss"`
+		statement = `the SLO is met, although the file has expect = "miss"`
+	case !slices.ContainsFunc(m.Doubts, isGap):
+		statement = `the run does not confirm the miss that expect = "miss" declares`
 	}
-	var parts []string
-	for _, u := range m.Unfinished {
-		parts = append(parts, describeUnfinished(u))
-	}
-	reason := "the run ends too early for " + text.List(parts)
-	if parts == nil {
-		reason = `the run does not confirm the miss that expect = "miss" declares`
-	}
-	return reason + tryDuration(m) + laterStarts(m.Unfinished)
-}
-
-// tryDuration suggests the duration that would decide m, after a space. It returns "" if that is unknown.
-func tryDuration(m result.Miss) string {
-	if m.NeededS == 0 {
-		return ""
-	}
-	return fmt.Sprintf(` (try duration = "%.0fs")`, m.NeededS)
+	return withVoids(statement, m.Doubts)
 }
 
 // misses returns a function that describes the misses of a strategy that have the given status and, if they are

@@ -296,7 +296,7 @@ func strategies(r *result.Result, rows []*result.Strategy) text.Table {
 	}
 	for _, s := range rows {
 		row := make([]string, len(t.Headers))
-		row[0], row[1] = verdictMark(ShownVerdict(s)), s.Name
+		row[0], row[1] = Mark(ShownVerdict(s), s.SLO.Doubts), s.Name
 		if s.Seeds == 0 {
 			row[2] = "not run"
 		} else {

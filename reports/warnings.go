@@ -100,6 +100,9 @@ func describeWarning(s *result.StrategyChanges, w result.ChangeWarning) string {
 		return "the change alters constants of the model, which the check cannot judge: " + w.Replacement
 	case result.SettingIgnored:
 		return w.Subject + " has changed, but has no effect " + w.Replacement
+	case result.DoubtAdded:
+		added := s.After.SLO.Doubts.Where(func(d result.Doubt) bool { return string(d.Kind) == w.Subject })
+		return "there is a new doubt: " + joinClauses(DescribeDoubts(added)...)
 	case result.RecoveryUnknown:
 		return "with the new traffic, the recovery from the loss of a primary cannot be compared"
 	case result.FewerSeeds:

@@ -1,11 +1,5 @@
 package result
 
-import (
-	"slices"
-
-	"hotslot/internal/metric"
-)
-
 // Accounting says where the time went, why operations failed, and what the scenario's events did.
 type Accounting struct {
 	// Profile describes one run, because problems happen at different times and nodes in different
@@ -16,14 +10,7 @@ type Accounting struct {
 	Events   []EventRecord  `json:"events" seeds:"by Event"` // in the order of the scenario
 	Fault    *Fault         `json:"fault,omitempty"`         // nil if no node or link failed
 
-	Unfinished []Unfinished `json:"unfinished,omitempty" seeds:"by Subject"`
-	Cautions   []Caution    `json:"cautions,omitempty" seeds:"by Subject"`
-}
-
-// A Caution is something that a run does not judge, but that could make it miss its SLO. It rests on an estimate, so
-// unlike an [Unfinished], it has no effect on the verdict.
-type Caution struct {
-	Subject Ref `json:"subject"`
+	LegacyAccounting
 }
 
 // A Profile says what the main thread of one node did. It describes the node that delayed
@@ -60,44 +47,6 @@ type FailureCount struct {
 type EventRecord struct {
 	Event   string  `json:"event"`
 	Trigger Trigger `json:"trigger,omitzero" seeds:"some"` // zero if it never began
-}
-
-// An Unfinished is something for which a run ends too early, such as an event, a workload, a rare command or a replica.
-type Unfinished struct {
-	Subject Ref     `json:"subject"`
-	UntilS  float64 `json:"until_s" seeds:"max"`          // time since the start of the run that it is likely to need
-	CostUs  float64 `json:"cost_us,omitzero" seeds:"max"` // least latency of a command that was never sent
-	// For a CreditRef, Share is the final use of the baseline bandwidth. For a WritesRef, it is the highest share of
-	// stale reads that the writes can lead to, and AgeUs is their highest age.
-	Share float64 `json:"share,omitzero" seeds:"max"`
-	AgeUs float64 `json:"age_us,omitzero" seeds:"max"`
-}
-
-// Matters reports whether a run that leaves u unfinished cannot show that it meets the given objectives.
-func (u Unfinished) Matters(slo []Condition) bool {
-	switch u.Subject.Kind {
-	case CommandRef:
-		return slices.ContainsFunc(slo, func(c Condition) bool {
-			return c.Quantity.IsLatency() && c.IsExceededBy(u.CostUs)
-		})
-	case WritesRef:
-		bounds := map[metric.ID]float64{
-			metric.StaleRate: u.Share, metric.StaleAge: u.AgeUs, metric.StaleAgeMax: u.AgeUs,
-		}
-		return slices.ContainsFunc(slo, func(c Condition) bool {
-			bound, isBounded := bounds[c.Quantity.Metric]
-			return c.Quantity.CountsStaleReadsOf(u.Subject.Name) && (!isBounded || c.IsExceededBy(bound))
-		})
-	case CreditRef:
-		return slices.ContainsFunc(slo, func(c Condition) bool {
-			return c.Quantity.Metric == metric.NICBaselineLoadMax && c.IsExceededBy(u.Share)
-		})
-	case NodeRef:
-		return slices.ContainsFunc(slo, func(c Condition) bool {
-			return c.Quantity.Metric == metric.FullResyncs || c.Quantity.Metric == metric.PartialResyncs
-		})
-	}
-	return true
 }
 
 // A Period is a span of time, in seconds since the start of the run.

@@ -7,7 +7,7 @@ import (
 )
 
 // AdviceSchema identifies the JSON format of an [Advice].
-const AdviceSchema = "hotslot.advice/10"
+const AdviceSchema = "hotslot.advice/11"
 
 // An Advice lists the mitigations that were tried for a strategy's problem.
 type Advice struct {

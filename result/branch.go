@@ -6,7 +6,7 @@ import (
 )
 
 // BranchSchema identifies the JSON format of [Branch].
-const BranchSchema = "hotslot.branch/1"
+const BranchSchema = "hotslot.branch/2"
 
 // A Branch is the outcome of checking the scenarios in a working tree, and comparing them with a base commit.
 type Branch struct {

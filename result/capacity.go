@@ -7,7 +7,7 @@ import (
 )
 
 // CapacitySchema identifies the JSON format of a [Capacity].
-const CapacitySchema = "hotslot.capacity/4"
+const CapacitySchema = "hotslot.capacity/5"
 
 // The shares of a node's resources that a review allows by default. A search for the number of primaries applies only
 // the first.
@@ -52,8 +52,6 @@ type Capacity struct {
 type StrategyCapacity struct {
 	Name      string    `json:"name"`
 	Certainty Certainty `json:"certainty"`
-	// the start of a run on which the answer depends; nil if there is none
-	Unsettled *Unsettled `json:"unsettled,omitempty"`
 	// Runs holds the plain runs at the answer, and LimitRuns those beyond it. An estimate has none.
 	Runs      []PlainRun `json:"runs"`
 	LimitRuns []PlainRun `json:"limit_runs"`
@@ -82,8 +80,8 @@ type StrategyCapacity struct {
 	// as in [Strategy]
 	OtherQuestion []TradeOff `json:"other_question,omitempty"`
 	Caveats       Caveats    `json:"caveats,omitempty"`
-	// of the runs at the answer
-	Cautions []Caution `json:"cautions,omitempty"`
+	// of the runs at the answer, and about a start on which the answer depends
+	Doubts Doubts `json:"doubts,omitempty"`
 
 	Target
 }
@@ -205,4 +203,10 @@ func LimitOf(c *Check) CapacityLimit {
 	}
 	l.Culprit = c.Strategy.Culprit(l.resource())
 	return l
+}
+
+// IsVoid reports whether the run beyond the answer meets every limit, and only a doubt keeps it from passing.
+func (l *CapacityLimit) IsVoid() bool {
+	s := l.Strategy
+	return s != nil && s.SLO.Verdict == Inconclusive && s.SLO.Distance <= 1 && s.SLO.Gaps() != nil
 }

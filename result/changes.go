@@ -8,7 +8,7 @@ import (
 )
 
 // ChangesSchema identifies the JSON format of [Changes].
-const ChangesSchema = "hotslot.compare/5"
+const ChangesSchema = "hotslot.compare/6"
 
 // Changes holds the differences between two results. The simulation is deterministic,
 // so every difference comes from a change in the scenario, the seeds or the simulator.
@@ -104,10 +104,9 @@ const (
 // A Miss is a reason why a strategy fails or is inconclusive.
 type Miss struct {
 	Verdict Verdict `json:"verdict"` // Fail or Inconclusive
-	// Threshold is nil if the run is Unfinished, or if the strategy does not miss the SLO as its file expects.
-	Threshold  *Threshold `json:"threshold,omitempty"`
-	Unfinished []Ref      `json:"unfinished,omitempty"`       // see [SLO.Unfinished]
-	NeededS    float64    `json:"needed_duration_s,omitzero"` // see [SLO.NeededS]
+	// Threshold is nil if doubts void the SLO as a whole, or if the strategy does not miss the SLO as its file expects.
+	Threshold *Threshold `json:"threshold,omitempty"`
+	Doubts    Doubts     `json:"doubts,omitempty"` // those that make it inconclusive
 	// IsNew is false if the first version has the same miss on its own question, and the second is no worse.
 	IsNew bool `json:"new"`
 	// IsSuspected reports that a miss that is not new looks worse than before, but the seeds do not confirm it.

@@ -26,8 +26,7 @@ type Check struct {
 	Monthly *MonthlyCost `json:"monthly_cost,omitempty"` // nil without prices or a node type
 	Failure *Failure     `json:"failure,omitempty"`      // nil unless nodes fail
 	// NeededSeconds is the time that the bursts, rare commands or long jobs take to show, if the run is shorter.
-	NeededSeconds float64   `json:"needed_duration_s,omitzero"`
-	Cautions      []Caution `json:"cautions,omitempty"`
+	NeededSeconds float64 `json:"needed_duration_s,omitzero"`
 
 	Strategy *Strategy `json:"-"` // all of its metrics; nil after decoding from JSON
 }
@@ -133,16 +132,17 @@ func (all Checks) Runs() (runs []PlainRun) {
 	return runs
 }
 
-// Cautions returns those of all checks, without duplicates.
-func (all Checks) Cautions() (cautions []Caution) {
-	for _, check := range all {
-		for _, c := range check.Cautions {
-			if !slices.Contains(cautions, c) {
-				cautions = append(cautions, c)
-			}
+// Doubts returns the first doubt of each kind in the checks, apart from those that are moot or void a verdict. The first
+// run is the one whose doubts a search tests, so it speaks for the time and the seeds of all in which nothing fails.
+func (all Checks) Doubts() (doubts Doubts) {
+	for i, check := range all {
+		isNew := func(d Doubt) bool {
+			isRepeated := i > 0 && check.Failure == nil && check.Kind != ScheduleRun && d.IsTestable(d.Root)
+			return !isRepeated && !doubts.Has(d.Kind)
 		}
+		doubts = append(doubts, check.SLO.Doubts.With(Marks, Informs).Where(isNew)...)
 	}
-	return cautions
+	return doubts
 }
 
 // A Target lists the thresholds of a capacity search or a review.

@@ -125,38 +125,11 @@ type Threshold struct {
 	FailedSeeds int    `json:"failed_seeds,omitzero"` // for a threshold of the SLO, the runs that are beyond the limit
 	// the value of the run that is furthest beyond the limit, if an objective passes despite FailedSeeds
 	Worst *Number `json:"worst,omitzero"`
-	// the verdict is inconclusive because it would differ once the run has settled; see [Strategy.Unsettled]
-	DependsOnStart bool `json:"depends_on_start,omitzero"`
-	// the verdict is inconclusive because it depends on every key, and only a sample of the keys fits in a run
-	LacksKeys bool `json:"lacks_keys,omitzero"`
-	// unless it is zero, the verdict is inconclusive because the value leaves this out
-	Omits Omission `json:"omits,omitzero"`
+	// the doubt that has made the verdict inconclusive, if any
+	VoidedBy DoubtKind `json:"voided_by,omitzero"`
+	LegacyThreshold
 	// the value in each seed, with the largest float32 for never; nil if one is unknown, or after decoding from JSON
 	Values []float64 `json:"-"`
-}
-
-// An Omission is something in a scenario that could make a metric worse, but that no run of it measures, however long.
-type Omission struct {
-	Kind    OmissionKind `json:"kind"`
-	Subject string       `json:"subject"` // name of the workload or event
-}
-
-// An OmissionKind says why an [Omission] is not measured.
-type OmissionKind string
-
-// Kinds of omission.
-const (
-	WritesToOtherKeys OmissionKind = "unseen-writes"   // the workload states its keys in another way than their readers
-	WritesInBuffers   OmissionKind = "buffered-writes" // the workload's writes wait in the clients
-	EventInWarmup     OmissionKind = "event-in-warmup" // the event begins before the measurements do
-	UnmovedData       OmissionKind = "unmoved-data"    // the event migrates cluster.extra_data in no time
-	UnrepeatedWork    OmissionKind = "unrepeated-work" // operations of the job fail, and it ends without them
-)
-
-// NeedsSeeds reports whether t is inconclusive only because its confidence interval contains the limit.
-func (t *Threshold) NeedsSeeds() bool {
-	hasOtherCause := t.AtLeast || t.DependsOnStart || t.LacksKeys || t.Omits.Kind != ""
-	return t.Verdict == Inconclusive && !hasOtherCause && t.CI95[0] < t.CI95[1]
 }
 
 // Mean returns the measured value with its confidence interval.

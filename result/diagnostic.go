@@ -154,33 +154,17 @@ const (
 	MachineRef  RefKind = "machine"
 	ClientRef   RefKind = "client" // one client process, or all of them
 	ProxyRef    RefKind = "proxy"
-	LoadRef     RefKind = "load" // 90% of every workload's operations; only in a [Suspect]
-
-	// These are only in an [Unfinished] or a [Caution].
-	RoundRef     RefKind = "round"     // a round of the named job after the last rise of the load
-	ExpiryRef    RefKind = "expiry"    // the first expiry of the keys that the named setting or job fills at once
-	CreditRef    RefKind = "credit"    // the burst credit that some node is using up when the run ends; it has no name
-	WritesRef    RefKind = "writes"    // enough writes to the named workload's cached keys to show stale reads
-	SyncRef      RefKind = "sync"      // the rest of the named replica's full sync
-	StaleRef     RefKind = "stale"     // later reads from the named replica, which is cut off
-	ValuesRef    RefKind = "values"    // the largest values of the named workload
-	RampRef      RefKind = "ramp"      // the effect of the named workload's ramp on the origin
-	ForkRef      RefKind = "fork"      // the memory for a snapshot on the named node type
-	RoutesRef    RefKind = "routes"    // the operations of the named workload that would still go to a stopped node
-	LinkRef      RefKind = "link"      // the rest of the full syncs that can fill the link of the named primary
-	FullRef      RefKind = "full"      // the evictions once the named node is full
-	ErrorsRef    RefKind = "errors"    // the error rate of the named workload, which the others dilute
-	FlushRef     RefKind = "flush"     // the keys that the named event deletes; only in results of 1.0
-	ReplayRef    RefKind = "replay"    // the rest of the named workload's recording
-	CrossSlotRef RefKind = "crossslot" // the other keys of the named workload's commands, without a hash tag
-	LoadingRef   RefKind = "loading"   // the reads from the named replica until it has synced
-	HandshakeRef RefKind = "handshake" // the TLS handshakes in a failover; its name is the number of processes
-	RestoreRef   RefKind = "restore"   // the limit on the size of the named workload's migrated keys
-	AppendRef    RefKind = "append"    // the growth of the named workload's strings; only from version 1.0
-	EffectsRef   RefKind = "effects"   // the data that the named workload's commands compute from values
-	ScanRef      RefKind = "scan"      // the keys of cluster.extra_data that the named workload would visit
-	FreeRef      RefKind = "free"      // the freeing of the named job's keys when they expire
+	LoadRef     RefKind = "load"    // 90% of every workload's operations; only in a [Suspect]
+	SettingRef  RefKind = "setting" // a setting, its value, or an input of an import; only in a [Doubt]
 )
+
+// Names returns the names of the given subjects.
+func Names(subjects []Ref) (names []string) {
+	for _, r := range subjects {
+		names = append(names, r.Name)
+	}
+	return names
+}
 
 // Refs returns the subjects of the given kind, most important first. It accepts a nil receiver.
 func (d *Diagnostic) Refs(kind RefKind) []Ref {

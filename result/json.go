@@ -18,6 +18,7 @@ func Write(w io.Writer, results ...*Result) error {
 	for i, r := range results {
 		rounded[i] = Rounded(r)
 		rounded[i].Schema = Schema
+		rounded[i].fillLegacyKeys()
 	}
 	if len(rounded) == 1 {
 		return Encode(w, rounded[0])
@@ -130,6 +131,7 @@ func decode(data []byte) (*Result, error) {
 	if r.Assertions == nil {
 		return nil, errors.New("damaged result: assertions is missing")
 	}
+	r.convertLegacyKeys()
 	if err := r.Validate(); err != nil {
 		return nil, fmt.Errorf("damaged result: %w", err)
 	}

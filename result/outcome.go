@@ -20,7 +20,7 @@ const (
 // Inconclusive otherwise.
 func (s *Strategy) Outcome() Verdict {
 	switch {
-	case s.Expect == ExpectAny && len(s.SLO.Invented) == 0:
+	case s.Expect == ExpectAny && !s.SLO.Doubts.Has(InventedInput):
 		return Pass
 	case s.SLO.Verdict != Pass && s.SLO.Verdict != Fail:
 		return Inconclusive
@@ -65,10 +65,12 @@ func (r *Result) Err() error {
 		case s.Outcome() == Pass:
 		case s.SLO.IsMet():
 			add(s.Name, "the SLO is met, but the scenario expects a miss")
-		case len(s.SLO.Invented) > 0:
-			add(s.Name, "there is no verdict on an invented "+strings.Join(s.SLO.Invented, " and "))
+		case s.SLO.Verdict == Inconclusive && s.SLO.Gaps() != nil:
+			for _, d := range s.SLO.Gaps() {
+				add(s.Name, "there is no verdict, because "+d.Message)
+			}
 		case len(own) == 0:
-			add(s.Name, "the run ended too early for a verdict")
+			add(s.Name, "it was not run")
 		default:
 			deciding = append(deciding, own...)
 		}

@@ -11,7 +11,7 @@ import (
 )
 
 // ReviewSchema identifies the JSON format of a [Review].
-const ReviewSchema = "hotslot.review/6"
+const ReviewSchema = "hotslot.review/7"
 
 // A Review is a capacity review: some plans for the demand of the coming months, which have had the same checks. All of
 // its measurements of normal operation are in values of type [Cell].
@@ -371,13 +371,17 @@ func (p *Plan) Changes() (all []Change) {
 	return all
 }
 
-// Cautions returns those of the runs that have measured the stages of p, apart from their failures.
-func (p *Plan) Cautions() []Caution {
-	var all Checks
+// Doubts returns the [Checks.Doubts] of the runs that have measured the stages of p, and of their failures. It leaves
+// out the estimates of a node's speed, which a review tests as a [Sensitivity].
+func (p *Plan) Doubts() (doubts Doubts) {
 	for _, s := range p.Stages {
-		all = append(all, s.Cell.Checks...)
+		checks := slices.Clip(s.Cell.Checks)
+		if s.Failure != nil {
+			checks = append(checks, s.Failure)
+		}
+		doubts = append(doubts, checks.Doubts().Where(func(d Doubt) bool { return !doubts.Has(d.Kind) })...)
 	}
-	return all.Cautions()
+	return doubts.Without(EstimatedSpeed, EstimatedIO)
 }
 
 // A Bill is the cost of some period. An amount is 0 if its price is unknown.

@@ -8,18 +8,12 @@ import (
 // An SLO holds the thresholds by which a strategy is judged, and their results. Nothing else decides
 // whether a strategy is acceptable.
 type SLO struct {
-	// Verdict is Fail if any threshold fails. Otherwise it is Inconclusive if any threshold is, or if something
-	// is unfinished. It is empty for a strategy that was not run.
+	// Verdict is Fail if any threshold fails. Otherwise it is Inconclusive if any threshold is, or if a doubt
+	// voids it. It is empty for a strategy that was not run.
 	Verdict    Verdict     `json:"verdict,omitzero"`
-	Thresholds []Threshold `json:"thresholds"` // the scenario's own, followed by the defaults
-	// Unfinished lists the events, workloads, commands and replicas for which some run ended too early.
-	Unfinished []Ref `json:"unfinished,omitempty"`
-	// NeededS is a duration in seconds that should be enough, if the verdict is inconclusive for lack of time.
-	NeededS float64 `json:"needed_duration_s,omitzero"`
-	// inputs, such as the load, that are [Invented] and make every threshold inconclusive
-	Invented []string `json:"invented_inputs,omitempty"`
-	// workloads with too many keys to simulate, whose sample can be far off in misses, cache hits and memory
-	Sampled []string `json:"sampled,omitempty"`
+	Thresholds []Threshold `json:"thresholds"`       // the scenario's own, followed by the defaults
+	Doubts     Doubts      `json:"doubts,omitempty"` // everything that qualifies the verdict
+	LegacySLO
 	// Distance is the product of the factors by which the mean values exceed their limits, or 1 if none does.
 	Distance float64 `json:"distance"`
 }
@@ -36,14 +30,7 @@ func (o *SLO) With(v Verdict) []Threshold {
 func (o *SLO) Without(matches func(Threshold) bool) SLO {
 	rest := *o
 	rest.Thresholds = slices.DeleteFunc(slices.Clone(o.Thresholds), matches)
-	switch {
-	case len(rest.With(Fail)) > 0:
-		rest.Verdict = Fail
-	case len(rest.With(Inconclusive)) > 0 || len(rest.Unfinished) > 0:
-		rest.Verdict = Inconclusive
-	default:
-		rest.Verdict = Pass
-	}
+	rest.Decide()
 	return rest
 }
 
@@ -98,6 +85,7 @@ const (
 	ByCertainty   Term = "certainty"   // takes the place of ByVerdict if the runner-up is inconclusive
 	ByMiss        Term = "miss"        // how far it misses the stated objectives, and then the default ones
 	ByCapacity    Term = "capacity"    // takes the place of the verdict and the miss in a [Capacity]
+	ByDoubt       Term = "doubt"       // see [SLO.IsInDoubt]
 	ByHeadroom    Term = "headroom"    // see [Strategy.LacksHeadroom]
 	ByDataRisk    Term = "data-risk"   // it does not put data at risk
 	ByCost        Term = "cost"
@@ -113,15 +101,10 @@ type Decision struct {
 	Term     Term   `json:"term"` // the first in which they differ
 }
 
-// NeededDuration returns the longest [SLO.NeededS] of any strategy, or 0 if no verdict waits for a longer run.
+// NeededDuration returns the longest [SLO.Needs] of any strategy, or 0 if no verdict waits for a longer run.
 func (r *Result) NeededDuration() (d time.Duration) {
 	for i := range r.Strategies {
-		d = max(d, time.Duration(r.Strategies[i].SLO.NeededS*float64(time.Second)))
+		d = max(d, time.Duration(r.Strategies[i].SLO.Needs().DurationS*float64(time.Second)))
 	}
 	return d
-}
-
-// LacksKeys reports whether a sample of the keys leaves some threshold undecided.
-func (o *SLO) LacksKeys() bool {
-	return slices.ContainsFunc(o.Thresholds, func(t Threshold) bool { return t.LacksKeys })
 }

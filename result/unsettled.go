@@ -2,7 +2,6 @@ package result
 
 import (
 	"math"
-	"slices"
 	"time"
 )
 
@@ -48,8 +47,3 @@ const (
 	// Early and Late are the summed utilization of the nodes, as measured and as estimated with full caches.
 	CachesTooLarge StartEffect = "caches"
 )
-
-// DependsOnStart reports whether some threshold is inconclusive because the run has not settled.
-func (o *SLO) DependsOnStart() bool {
-	return slices.ContainsFunc(o.Thresholds, func(t Threshold) bool { return t.DependsOnStart })
-}

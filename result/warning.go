@@ -110,6 +110,8 @@ const (
 	ConstantsChanged ChangeWarningKind = "constants"
 	// SettingIgnored is about a changed setting that has no effect. Its Replacement says why, and what to write.
 	SettingIgnored ChangeWarningKind = "ignored"
+	// DoubtAdded has the kind of a new [Doubt] as its Subject.
+	DoubtAdded ChangeWarningKind = "doubt"
 	// RecoveryUnknown is for accepted traffic that may be why the failover tests have no recovery to compare.
 	RecoveryUnknown ChangeWarningKind = "recovery"
 )

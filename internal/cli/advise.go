@@ -79,7 +79,7 @@ func (m *Main) advise(ctx context.Context, file string, f *adviseFlags) error {
 	if err != nil {
 		return err
 	}
-	m.printNotes(file, f.quiet, s.ModelNotes())
+	m.printNotes(file, f.quiet, s.Notes())
 	to := destination{format: f.format, out: f.out, inputs: []string{file}, quiet: f.quiet, details: f.details}
 	if err := adviceAnswer.check(to); err != nil {
 		return m.fail(err)

@@ -180,7 +180,7 @@ func (m *Main) capacity(ctx context.Context, file string, f *capacityFlags) erro
 	if err != nil {
 		return err
 	}
-	m.printNotes(file, f.quiet, s.ModelNotes())
+	m.printNotes(file, f.quiet, s.Notes())
 	q, largest := &f.question, s
 	if q.Vary != "" {
 		if s.Sweeps(q.Vary) { // The names of the strategies would state values that they no longer have.

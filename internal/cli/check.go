@@ -7,8 +7,10 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"hotslot/internal/run/doubt"
 	"hotslot/internal/scenario"
 	"hotslot/internal/text"
+	"hotslot/reports"
 )
 
 func (m *Main) checkCommand() *cobra.Command {
@@ -46,6 +48,7 @@ func (m *Main) check(ctx context.Context, files []string, options scenario.Optio
 			fmt.Fprintf(&valid, "%s: valid: %s, %s\n", files[i], text.Plural(len(s.Strategies), "strategy"), seeds)
 			writeRecordings(&valid, s)
 			writeNotes(&valid, s, m.budget.Memory)
+			writeDoubts(&valid, s)
 			for _, a := range s.Strategies[s.Baseline()].Settings.Applications {
 				writeWorkloadsOf(&valid, a)
 			}
@@ -65,6 +68,14 @@ func writeNotes(b *strings.Builder, s *scenario.Scenario, memory int64) {
 	}
 	for _, note := range notes {
 		fmt.Fprintf(b, "  note: %s\n", text.Key(note))
+	}
+}
+
+// writeDoubts lists the doubts that the settings of s raise, before any run.
+func writeDoubts(b *strings.Builder, s *scenario.Scenario) {
+	describe := func(st *scenario.Strategy) []string { return reports.DescribeDoubts(doubt.Foresee(s, st).Doubts) }
+	for _, description := range s.MergeNotes(describe) {
+		fmt.Fprintf(b, "  doubt: %s\n", text.Key(description))
 	}
 }
 

@@ -186,7 +186,7 @@ func (m *Main) compare(ctx context.Context, files []string, f *compareFlags) err
 		}
 	}
 	if after := sides[1]; after.scenario != nil {
-		m.printNotes(after.name, f.quiet, after.scenario.ModelNotes())
+		m.printNotes(after.name, f.quiet, after.scenario.Notes())
 	}
 	c, err := m.compareSides(m.interruptible(ctx), sides, f, experiment.Options{Jobs: f.jobs, Cache: cache})
 	if err != nil {
@@ -221,11 +221,18 @@ func (m *Main) compareSides(
 		if other := sides[1-i].result; other != nil {
 			t.Seed, t.Seeds = other.Seeds[0], len(other.Seeds)
 		}
+		if i == 0 && scenarios[1] != nil { // The later version has chosen the duration and the seeds.
+			t.Settling = experiment.TestDoubts
+		}
 		r, err := lab.New(m.labOptions(files[i], f.quiet, options)).RunOne(ctx, t)
 		if err != nil {
 			return nil, fmt.Errorf("%s: %w", files[i], err)
 		}
 		both[i] = result.Rounded(r)
+		hasGrown := len(r.Seeds) > s.Seeds || r.Duration > s.Strategies[0].Settings.Duration.Seconds()
+		if i == 1 && scenarios[0] != nil && hasGrown {
+			scenarios[0], scenarios[1] = scenarios[0].SettledLike(r), s.SettledLike(r)
+		}
 	}
 	c, err := gate.Judge(ctx, lab.New(m.labOptions("comparison", f.quiet, options)), scenarios, both,
 		gate.Options{Tolerance: f.maxRegression / 100, WarningsFail: f.failOnWarnings, NoFailures: f.noFailures})

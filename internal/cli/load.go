@@ -15,6 +15,7 @@ import (
 	"github.com/dustin/go-humanize/english"
 
 	"hotslot/internal/live/evidence"
+	"hotslot/internal/run/doubt"
 	"hotslot/internal/run/experiment"
 	"hotslot/internal/run/lab"
 	"hotslot/internal/scenario"
@@ -91,7 +92,7 @@ func (m *Main) printNotes(file string, quiet bool, notes []string) {
 }
 
 // loadForSearch is like load for the one scenario of a search, but also applies [Main.declineInvented] and
-// [Main.declineLackingKeys]. It has printed any error that it returns.
+// [Main.declineUndecidable]. It has printed any error that it returns.
 func (m *Main) loadForSearch(ctx context.Context, file string, opts scenario.Options, events eventUse) (
 	*scenario.Scenario, error) {
 
@@ -103,36 +104,23 @@ func (m *Main) loadForSearch(ctx context.Context, file string, opts scenario.Opt
 	if err := m.declineInvented(file, &s.Basis.Evidence); err != nil {
 		return s, err
 	}
-	return s, m.declineLackingKeys(file, s, events)
+	return s, m.declineUndecidable(file, s, events)
 }
 
-// declineLackingKeys warns of each sample of keys that distorts the baseline of s. It returns exitInconclusive if that,
-// or something that runs omit, leaves an objective without a verdict, since no run could then pass.
-func (m *Main) declineLackingKeys(file string, s *scenario.Scenario, events eventUse) error {
+// declineUndecidable returns exitInconclusive, and says why, if the settings of the baseline of s raise a doubt that
+// voids every verdict and that no run could settle.
+func (m *Main) declineUndecidable(file string, s *scenario.Scenario, events eventUse) error {
 	baseline := s.Strategies[s.Baseline()]
 	if events == withoutEvents {
 		baseline.Settings.Events = nil
 	}
-	for _, w := range baseline.Settings.Workloads {
-		if w.Distortion > scenario.Undistorted {
-			m.warn("%s: note: %s", file, text.Key(w.SamplingNote()))
-		}
+	slo := doubt.Foresee(s, &baseline)
+	gaps := slo.Gaps(result.SampleRoot, result.ModelRoot, result.InputRoot)
+	for _, d := range gaps {
+		m.warn("%s: no run could decide %s, because %s", file, text.List(d.Limits), reports.DescribeDoubt(d))
 	}
-	if baseline.Settings.Distorted(scenario.DistortsLoad) != nil {
-		m.warn("%s: a sample of the keys understates the load, so no run could show that the SLO is met", file)
+	if gaps != nil {
 		return exitInconclusive
-	}
-	for _, t := range s.SLOOf(baseline.Name) {
-		if baseline.Settings.LacksKeysFor(t.Quantity) {
-			m.warn("%s: a sample of the keys cannot decide %s. Simulate every key, or remove that objective",
-				file, t.Expr)
-			return exitInconclusive
-		}
-		if omitted := baseline.Settings.Omission(t.Quantity, t.IsDefault); omitted.Kind != "" {
-			m.warn("%s: no run could show that %s is met, because it is measured without %s. See simulate run",
-				file, t.Expr, reports.DescribeOmission(omitted))
-			return exitInconclusive
-		}
 	}
 	return nil
 }

@@ -180,7 +180,7 @@ func (m *Main) review(ctx context.Context, file string, f *reviewFlags) error {
 	if err != nil {
 		return err
 	}
-	m.printNotes(file, f.quiet, s.ModelNotes())
+	m.printNotes(file, f.quiet, s.Notes())
 	if err := checkOneStrategy(s, asked.Strategies); err != nil {
 		return err
 	}

@@ -313,38 +313,41 @@ func (w *Workload) Resizes() bool {
 // maxLCSBytes is the longest value for which the table of LCS fits in proto-max-bulk-len.
 const maxLCSBytes = 11_585
 
-// collectionNotes returns notes on collections whose size is not what workload i suggests.
-func (s *Settings) collectionNotes(i int, ranges []KeyRange) (notes []string) {
-	w := &s.Workloads[i]
-	owner, most := w, 0 // of its largest range
+// contentsOf returns the workload that decides what the keys in the largest range of w hold.
+func contentsOf(w *Workload, ranges []KeyRange) *Workload {
+	owner, most := w, 0
 	for _, r := range ranges {
 		if keys := r.group[0].usage.Keys; r.has(w) && keys > most {
 			owner, most = r.Contents, keys
 		}
 	}
-	note := func(format string, args ...any) {
-		notes = append(notes, "workload."+w.Name+": "+fmt.Sprintf(format, args...))
+	return owner
+}
+
+// collectionNotes returns a note if the collections of w do not have the size that it states.
+func (w *Workload) collectionNotes(ranges []KeyRange) []string {
+	owner := contentsOf(w, ranges)
+	if w.Elements == 0 || w.Elements == owner.Elements {
+		return nil
 	}
-	if w.Elements > 0 && w.Elements != owner.Elements {
-		note("its keys start with %d elements, not %d, because workload.%s has more. "+
-			"Set the same elements in both",
-			owner.Elements, w.Elements, owner.Name)
+	return []string{fmt.Sprintf("workload.%s: its keys start with %d elements, not %d, because workload.%s has more. "+
+		"Set the same elements in both", w.Name, owner.Elements, w.Elements, owner.Name)}
+}
+
+// UnsizedCommands returns the commands of w whose cost depends on the size of a collection that nothing states.
+func (s *Settings) UnsizedCommands(w *Workload) []wire.Command {
+	linear := slices.DeleteFunc(slices.Clone(w.Executed()), func(c wire.Command) bool {
+		return c.Complexity() != wire.Linear || c.ValueType() == "any"
+	})
+	if len(linear) == 0 || w.ScriptTime != 0 || contentsOf(w, s.KeyRanges()).collectionType() != "" {
+		return nil
 	}
-	executed := w.Executed()
-	visitsAll := func(c wire.Command) bool { return c.Complexity() == wire.Linear && c.ValueType() != "any" }
-	if j := slices.IndexFunc(executed, visitsAll); j >= 0 && owner.collectionType() == "" && w.ScriptTime == 0 {
-		note("the cost of %v depends on the size of the collection, which is assumed to be tiny. "+
-			"Set type = %q and elements",
-			executed[j], executed[j].ValueType())
-	}
-	for j := range i {
-		o := &s.Workloads[j]
-		if (o.collectionType() != "" || w.collectionType() != "") && o.isKeptApartFrom(w) {
-			note("it does not share collections with workload.%s, although some keys have the same name. "+
-				"Give both the same key pattern", o.Name)
-		}
-	}
-	return notes
+	return linear
+}
+
+// SplitsCollectionsWith reports whether w and other name some of the same collections, which a run keeps apart.
+func (w *Workload) SplitsCollectionsWith(other *Workload) bool {
+	return (other.collectionType() != "" || w.collectionType() != "") && other.IsKeptApartFrom(w)
 }
 
 // commandNotes returns notes on the assumptions that a workload's commands run under.

@@ -226,7 +226,7 @@ func (s *Settings) keySet(group []user) cluster.KeySet {
 	var hasSize, hasUnknownWrites bool
 	set.IsChannels = true
 	for _, w := range group {
-		set.IsChannels = set.IsChannels && !w.maySend(func(c wire.Command) bool { return !c.Publishes() })
+		set.IsChannels = set.IsChannels && !w.MaySend(func(c wire.Command) bool { return !c.Publishes() })
 		// A purge keeps no key alive, so the other workloads still decide how many exist.
 		writes := slices.ContainsFunc(w.Executed(), func(c wire.Command) bool { return c.Writes() && !c.Deletes() })
 		isJob := !w.Every.IsZero()

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"hotslot/internal/scenario/schema"
+	"hotslot/result"
 	"hotslot/sim"
 	"hotslot/sim/fault"
 )
@@ -99,8 +100,43 @@ func (l *loader) extendDurations(atLeast time.Duration) {
 // canLast reports whether a run of s with duration d is small enough to be chosen without asking.
 func (s Settings) canLast(d time.Duration) bool {
 	s.Duration = d
+	return s.CanRun() && s.Work() <= maxDefaultWork
+}
+
+// CanRun reports whether a run of s is within the limits on simulated time and memory.
+func (s *Settings) CanRun() bool {
 	memory := s.estimateMemory()
-	return s.runTime() <= maxRunTime && s.Work() <= maxDefaultWork && memory.sum() <= maxRunBytes
+	return s.runTime() <= maxRunTime && memory.sum() <= maxRunBytes
+}
+
+// Lasting returns s with at least the duration d for every strategy, even if it states another. The caller must
+// check [Settings.CanRun] before it simulates one.
+func (s *Scenario) Lasting(d time.Duration) *Scenario {
+	longer := *s
+	longer.Strategies = slices.Clone(s.Strategies)
+	for i := range longer.Strategies {
+		settings := &longer.Strategies[i].Settings
+		settings.Duration = max(settings.Duration, d)
+	}
+	return &longer
+}
+
+// States reports whether the file or the command line gives the setting at path to any strategy.
+func (s *Scenario) States(path string) bool {
+	has := func(st Strategy) bool { return s.trees[st.Name].has(path) }
+	return s.trees[""].has(path) || slices.ContainsFunc(s.Strategies, has)
+}
+
+// SettledLike returns s with the duration and the seeds that settling has chosen for r, as far as s states none.
+// Variants of the returned scenario have them too.
+func (s *Scenario) SettledLike(r *result.Result) *Scenario {
+	s, _ = s.Extended(time.Duration(r.Duration * float64(time.Second)))
+	if s.States("seeds") {
+		return s
+	}
+	settled := *s
+	settled.Seeds, settled.input.minSeeds = r.SeedsRequested, r.SeedsRequested
+	return &settled
 }
 
 // Extended returns s with at least the duration d for the strategies that state none. It reports false if that

@@ -151,32 +151,10 @@ func profileChanges(name, deployment string) *value {
 	return nil
 }
 
-// libraryNotes returns notes on what is assumed about a release that has not been measured with Sentinel and blocking
-// commands, and on blocking commands that the library cuts short.
+// libraryNotes returns notes on blocking commands that the library cuts short.
 func (s *Settings) libraryNotes() (notes []string) {
-	c, release := &s.Client, libraryRelease(s.Client.Library)
-	assume := func(situation, setting string, value any) {
-		if release != "" && subprofile(release, string(KindSentinel)) == nil {
-			notes = append(notes, fmt.Sprintf("client.library: %s has not been measured with %s. "+
-				"The results assume client.%s = %s", release, situation, setting, patch.Literal(value)))
-		}
-	}
-	failsOver := s.hasOutage() || slices.ContainsFunc(s.Events, s.silencesPrimary)
-	if s.Cluster.NumSentinels() > 0 && s.Proxy.Pods == 0 && s.Provider() == "" && failsOver {
-		assume("Sentinel", "subscribe_to_sentinels", c.SubscribeToSentinels)
-		notes = append(notes, s.sentinelTrialNotes()...)
-	}
-	restarts := slices.ContainsFunc(s.Events, func(e fault.Event) bool { return e.Restarts() && !e.When.Never() })
-	seesNewAddress := restarts && s.Cluster.RestartAddress == "new" && s.Proxy.Pods == 0
-	if seesNewAddress && release != "" && !hasTrial(release, "new-addresses") {
-		notes = append(notes, fmt.Sprintf("client.library: %s has not been measured with nodes that return with "+
-			"a new address. Real clients may recover later than simulated, or never", release))
-	}
-	if s.hasConsumers() && (c.Timeout > 0 || c.Deadline > 0) {
-		assume("blocking commands", "blocking_commands", string(c.BlockingCommands))
-	}
 	for _, w := range s.Workloads {
-		if w.hasConsumers() && c.CutsShort(w.BlockTimeout) {
+		if w.hasConsumers() && s.Client.CutsShort(w.BlockTimeout) {
 			notes = append(notes, fmt.Sprintf("workload.%s.block_timeout: the client's timeout or deadline ends a "+
 				"blocking command first, so consumers time out on an empty queue. Set a shorter block_timeout", w.Name))
 		}
@@ -184,25 +162,51 @@ func (s *Settings) libraryNotes() (notes []string) {
 	return notes
 }
 
-// sentinelTrialNotes returns notes on where the real library, or a newer release, did worse in a failover with
-// Sentinel than its model does.
-func (s *Settings) sentinelTrialNotes() (notes []string) {
-	shows := func(trial string) bool {
-		return slices.ContainsFunc(releasesFrom(s.Client.Library), func(r string) bool { return hasTrial(r, trial) })
-	}
-	if slices.ContainsFunc(s.Events, s.silencesPrimary) && shows("keeps-dialing") {
-		notes = append(notes, fmt.Sprintf("client.library: with Sentinel, the real %s keeps dialing after the "+
-			"failover if the old host is silent or its listen backlog is full, so its recovery time and latency can "+
-			"be many seconds higher", s.LibraryName()))
-	}
-	if pool := &s.Client.Pool; (pool.KeepOpen || pool.InitialSize > 0) && shows("fails-despite-idle-connections") {
-		notes = append(notes, fmt.Sprintf("client.pool: keep_open and initial_size hide errors that the real %s has "+
-			"in a failover with Sentinel. Remove them", s.LibraryName()))
-	}
-	return notes
+// FailsOverWithSentinel reports whether an event can make the clients ask Sentinel for a new primary.
+func (s *Settings) FailsOverWithSentinel() bool {
+	failsOver := s.hasOutage() || s.SilencesPrimary()
+	return s.Cluster.NumSentinels() > 0 && s.Proxy.Pods == 0 && s.Provider() == "" && failsOver
 }
 
-// silencesPrimary reports whether e can leave the clients' attempts to connect to a primary unanswered.
+// SilencesPrimary reports whether an event can leave the clients' attempts to connect to a primary unanswered.
+func (s *Settings) SilencesPrimary() bool { return slices.ContainsFunc(s.Events, s.silencesPrimary) }
+
+// ChangesAddresses reports whether an event gives a node that the clients connect to a new address.
+func (s *Settings) ChangesAddresses() bool {
+	restarts := slices.ContainsFunc(s.Events, func(e fault.Event) bool { return e.Restarts() && !e.When.Never() })
+	return restarts && s.Cluster.RestartAddress == "new" && s.Proxy.Pods == 0
+}
+
+// UnmeasuredUses returns the release that models the client library, and the situations in s in which that has not
+// been measured, each with the setting that is assumed for it.
+func (s *Settings) UnmeasuredUses() (release string, uses []string) {
+	c, release := &s.Client, libraryRelease(s.Client.Library)
+	if release == "" {
+		return "", nil
+	}
+	assume := func(situation, setting string, value any) {
+		if subprofile(release, string(KindSentinel)) == nil { // Both situations are measured together.
+			uses = append(uses, fmt.Sprintf("%s (we assume client.%s = %s)", situation, setting, patch.Literal(value)))
+		}
+	}
+	if s.FailsOverWithSentinel() {
+		assume("Sentinel", "subscribe_to_sentinels", c.SubscribeToSentinels)
+	}
+	if s.hasConsumers() && (c.Timeout > 0 || c.Deadline > 0) {
+		assume("blocking commands", "blocking_commands", string(c.BlockingCommands))
+	}
+	if s.ChangesAddresses() && !hasTrial(release, "new-addresses") {
+		uses = append(uses, "nodes that return with a new address")
+	}
+	return release, uses
+}
+
+// LibraryShows reports whether the real client library, or a newer release of it, has shown the behavior that the
+// trials of its profile list under the given name.
+func (s *Settings) LibraryShows(trial string) bool {
+	return slices.ContainsFunc(releasesFrom(s.Client.Library), func(r string) bool { return hasTrial(r, trial) })
+}
+
 func (s *Settings) silencesPrimary(e fault.Event) bool {
 	isClient := func(p fault.Selector) bool { return p.Kind == fault.AtClients || p.Kind == fault.AtClient }
 	others := []fault.SelectorKind{

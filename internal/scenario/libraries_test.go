@@ -39,7 +39,7 @@ func TestSentinelProfiles(t *testing.T) {
 func TestLibraryNotes(t *testing.T) {
 	const queue = `workload.q={ kind = "queue", keys = "q", rate = "1/s", block_timeout = "5s" }; `
 	for changes, want := range map[string]string{
-		withOutage + "cluster.kind=sentinel; client.library=rueidis": "not been measured with Sentinel",
+		withOutage + "cluster.kind=sentinel; client.library=rueidis": "Sentinel (we assume",
 		withOutage + "cluster.kind=sentinel; client.library=jedis":   "",
 		withOutage + "client.library=rueidis":                        "",
 		queue + "client.library=redisson":                            `assume client.blocking_commands = "extended"`,
@@ -47,7 +47,9 @@ func TestLibraryNotes(t *testing.T) {
 		queue + "client.library=redis-py; client.timeout=6s":         "",
 		queue + "client.library=go-redis; client.timeout=1s":         "",
 	} {
-		got := strings.Join(settingsWith(t, changes).libraryNotes(), "\n")
+		s := settingsWith(t, changes)
+		_, unmeasured := s.UnmeasuredUses()
+		got := strings.Join(append(s.libraryNotes(), unmeasured...), "\n")
 		if !strings.Contains(got, want) || want == "" && got != "" {
 			t.Errorf("%s: got the notes %q, want %q", changes, got, want)
 		}

@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"hotslot/internal/scenario/catalog"
-	"hotslot/internal/text"
 	"hotslot/sim/cost"
 	"hotslot/sim/node"
 )
@@ -311,40 +310,10 @@ func (s *Settings) typeLimits() []typeLimit {
 	}
 }
 
-// nodeTypeNotes returns the caveats about the figures of the node type.
-func (s *Settings) nodeTypeNotes() (notes []string) {
-	t := s.Node.Hardware
-	if t == nil {
-		return nil
+// nodeTypeNotes returns a note if the provider is retiring the node type.
+func (s *Settings) nodeTypeNotes() []string {
+	if t := s.Node.Hardware; t != nil && t.Retirement != nil {
+		return []string{fmt.Sprintf("node.type: %s. See %s", t.Retirement, t.Retirement.URL)}
 	}
-	if speed := s.Node.Speed; speed.Basis != catalog.Specified {
-		notes = append(notes, fmt.Sprintf(
-			"node.type: the CPU speed is an estimate, and real nodes may be %.0f%% slower to %.0f%% faster. "+
-				"To measure it, use simulate import", 100*(1-speed.Low/speed.Typical),
-			100*(speed.High/speed.Typical-1)))
-	}
-	if io := s.Node.IOSpeedup; io.Basis != catalog.Specified {
-		gets := io.Gets(s.Node.Costs)
-		notes = append(notes, fmt.Sprintf("node.type: the effect of enhanced I/O is an estimate. A node is assumed to "+
-			"serve %s small GETs per second, but may serve %s. The high end follows the provider's own figure (%s). "+
-			"To change this, set node.costs.io_speedup, which is %s",
-			text.Compact.Number(gets.Typical), gets.Range(), io.Source.URL, io))
-	}
-	if r := t.Retirement; r != nil {
-		notes = append(notes, fmt.Sprintf("node.type: %s. See %s", r, r.URL))
-	}
-	if t.CPUBaseline > 0 && s.Node.CPULimit == t.CPUBaseline {
-		notes = append(notes,
-			fmt.Sprintf("node.type: CPU credits are not simulated, so %s is limited to its baseline of %g cores. "+
-				"Set node.cpu_limit = 0 to simulate a node that has credits left", t.Name, t.CPUBaseline))
-	}
-	if t.Memory > 0 && !s.Cluster.Gossip && s.TotalMemory() == 0 {
-		notes = append(notes,
-			"node.type: the memory limit is not simulated without the cluster bus. Set cluster.gossip = true")
-	}
-	if t.Bandwidth == 0 && s.Network.NodeBandwidth == 0 {
-		notes = append(notes, fmt.Sprintf("node.type: the bandwidth of %s is unknown, so it is not limited. "+
-			"Set network.node_bandwidth if you know it", t.Name))
-	}
-	return notes
+	return nil
 }

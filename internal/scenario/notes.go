@@ -3,10 +3,10 @@ package scenario
 import (
 	"fmt"
 	"slices"
-	"strings"
 	"time"
 
 	"hotslot/internal/patch"
+	"hotslot/internal/text"
 	"hotslot/sim"
 	"hotslot/sim/cache"
 	"hotslot/sim/fault"
@@ -17,9 +17,9 @@ import (
 
 // Notes returns warnings about settings that are valid but probably unintended, such
 // as a TTL longer than the run. A note that applies to only some strategies names
-// them.
+// them. What a run leaves out is not a note, but a [result.Doubt].
 func (s *Scenario) Notes() []string {
-	texts := s.mergeNotes(func(one *Strategy) []string {
+	texts := s.MergeNotes(func(one *Strategy) []string {
 		return slices.Concat(one.Settings.notes(), s.fixedSettingNotes(one), one.Settings.random.notes(s.Seed))
 	})
 	const long = 10 * time.Minute
@@ -31,14 +31,8 @@ func (s *Scenario) Notes() []string {
 	return append(texts, s.unusedSettingNotes()...)
 }
 
-// ModelNotes returns those of [Scenario.Notes] that say where the model of a library or a recording falls short.
-// They also apply to searches and comparisons.
-func (s *Scenario) ModelNotes() []string {
-	return s.mergeNotes(func(one *Strategy) []string { return one.Settings.modelNotes() })
-}
-
-// mergeNotes returns the notes of all strategies, each once.
-func (s *Scenario) mergeNotes(notesOf func(*Strategy) []string) (texts []string) {
+// MergeNotes returns the notes of all strategies, each once.
+func (s *Scenario) MergeNotes(notesOf func(*Strategy) []string) (texts []string) {
 	affected := map[string][]string{}
 	for i := range s.Strategies {
 		for _, text := range notesOf(&s.Strategies[i]) {
@@ -48,21 +42,12 @@ func (s *Scenario) mergeNotes(notesOf func(*Strategy) []string) (texts []string)
 			affected[text] = append(affected[text], s.Strategies[i].Name)
 		}
 	}
-	for i, text := range texts {
-		if names := affected[text]; len(names) < len(s.Strategies) {
-			texts[i] += " (applies to " + firstNames(names) + ")"
+	for i, note := range texts {
+		if names := affected[note]; len(names) < len(s.Strategies) {
+			texts[i] += " (applies to " + text.FirstFew(names) + ")"
 		}
 	}
 	return texts
-}
-
-// firstNames lists a few names, and counts the rest.
-func firstNames(names []string) string {
-	const most = 4
-	if len(names) <= most {
-		return strings.Join(names, ", ")
-	}
-	return fmt.Sprintf("%s and %d more", strings.Join(names[:most-1], ", "), len(names)-(most-1))
 }
 
 // notes returns the notes for one strategy, each prefixed with a setting path.
@@ -78,9 +63,8 @@ func (s *Settings) notes() (notes []string) {
 	}
 	notes = append(notes, s.applicationNotes()...)
 	notes = append(notes, s.queueNotes()...)
-	notes = append(notes, s.modelNotes()...)
+	notes = append(notes, s.libraryNotes()...)
 	notes = append(notes, s.clusterNotes()...)
-	notes = append(notes, s.coldStartNotes()...)
 	noteCacheTTL := func(table string, c *cache.Config) {
 		startsEmpty := c != nil && (c.StartsEmpty() || s.Client.ColdStart && c.Warm == nil)
 		if startsEmpty && c.Entries > 0 && !c.Tracks() && c.TTL.At(0) >= run {
@@ -97,48 +81,12 @@ func (s *Settings) notes() (notes []string) {
 	if trip := 2 * s.Network.Latency.Mean(); trip >= run {
 		note("network.latency", "the mean round trip takes %v, so no reply arrives", trip)
 	}
-	for i := range s.Events {
-		notes = append(notes, s.eventNotes(&s.Events[i])...)
-	}
 	if timeout, path := s.FailureTimeout(); timeout > 0 {
 		for i := range s.Events {
 			if e := &s.Events[i]; outlastsTimeout(e, timeout) && time.Duration(e.When.At)+timeout >= run {
 				note("event."+e.Name, "with %s = %v, the run ends before the failure is detected", path, timeout)
 			}
 		}
-	}
-	return notes
-}
-
-// modelNotes returns the notes of [Scenario.ModelNotes] for one strategy.
-func (s *Settings) modelNotes() []string {
-	notes := s.libraryNotes()
-	for _, w := range s.Workloads {
-		if n := &s.Node; w.Recording != nil && n.Forks() && (n.Hardware != nil || n.MemoryLimit > 0) {
-			notes = append(notes, fmt.Sprintf("workload.%s: the copy-on-write memory of a snapshot is not projected "+
-				"for a recording. It counts in full only if a snapshot finishes during the run", w.Name))
-		}
-		if w.Recording != nil && w.Recording.ReadsEarlierData && w.Elements == 0 && w.StoredSize == 0 {
-			notes = append(notes, fmt.Sprintf("workload.%s: its keys hold only what the recording shows. "+
-				"If they had more before, set elements or stored_size", w.Name))
-		}
-	}
-	return notes
-}
-
-// eventNotes returns the notes on what a run leaves out of e.
-func (s *Settings) eventNotes(e *fault.Event) (notes []string) {
-	prefix := "event." + e.Name + ": "
-	if caveat := s.persistenceCaveat(e); caveat != "" {
-		notes = append(notes, prefix+caveat)
-	}
-	if s.disturbsWarmup(e) {
-		notes = append(notes, prefix+fmt.Sprintf("it begins in the warm-up, whose latency and errors are not judged. "+
-			"To judge them, start it at %v or later. A warmup above 1s judges only the time after it", s.Warmup))
-	}
-	if s.movesExtraData(e) {
-		notes = append(notes, prefix+"cluster.extra_data moves in no time, and delays no request. "+
-			`To judge the migration, give that data to a workload with total_size and rate = "0/s"`)
 	}
 	return notes
 }
@@ -153,13 +101,8 @@ func (s *Settings) timedNote(path, format string, args ...any) string {
 func (s *Settings) workloadNotes(i int, ranges []KeyRange) (notes []string) {
 	w, run := &s.Workloads[i], s.Warmup+s.Duration
 	note := func(path, format string, args ...any) { notes = append(notes, s.timedNote(path, format, args...)) }
-	if w.Sample > 0 {
-		notes = append(notes, w.SamplingNote())
-	}
-	if writer := s.unseenWriter(w); writer != nil {
-		notes = append(notes, fmt.Sprintf("workload.%s: workload.%s writes some of its keys, but states them in "+
-			"another way, so those writes cause no stale reads or invalidations. Give both the same key pattern",
-			w.Name, writer.Name))
+	if w.Sample > 0 && w.Distortion == Undistorted {
+		notes = append(notes, w.samplingNote())
 	}
 	// Allow a 1% shortfall, which may just be the gap after the last command.
 	if ends := w.ReplayEnd(); ends > 0 && ends < run-run/100 {
@@ -181,7 +124,7 @@ func (s *Settings) workloadNotes(i int, ranges []KeyRange) (notes []string) {
 				w.Subscribers))
 	}
 	notes = append(notes, w.commandNotes()...)
-	notes = append(notes, s.collectionNotes(i, ranges)...)
+	notes = append(notes, w.collectionNotes(ranges)...)
 	notes = append(notes, s.scriptTimeNotes(w)...)
 	if w.Kind.Info().Periodic && w.Count == 1 && w.Size > 1 && keypattern.Verbs(w.KeyPattern) == "d" {
 		notes = append(notes, fmt.Sprintf("workload.%s: count is 1, so each round uses the same key %d times. "+
@@ -207,33 +150,6 @@ func (s *Settings) workloadNotes(i int, ranges []KeyRange) (notes []string) {
 	if w.FlushInterval >= run {
 		note("workload."+w.Name+".flush_interval",
 			"the interval is longer than the run, so the timer never flushes a whole interval of writes")
-	}
-	return notes
-}
-
-// coldStartNotes returns a note if processes start with the run, but their connections open at no cost.
-func (s *Settings) coldStartNotes() (notes []string) {
-	const (
-		free    = "open instantly and cost no CPU, so the handshakes of a deployment are not simulated"
-		timeout = `client.pool.connect_timeout = "10s"`
-	)
-	if s.Proxy.Pods > 0 && s.Proxy.ColdStart {
-		notes = append(notes, "proxy.cold_start: the connections of a proxy "+free)
-	}
-	switch c := &s.Client; {
-	case !c.ColdStart:
-	case s.Proxy.Pods > 0:
-		notes = append(notes, "client.cold_start: connections to a proxy "+free)
-	case c.Pipelined:
-		notes = append(notes, "client.cold_start: pipelined connections "+free+". To estimate them, set "+
-			"client.pipelined = false, client.pool.keep_open = true and "+timeout+
-			". Each connection then carries one command at a time")
-	case c.Connections == 0:
-		notes = append(notes, "client.cold_start: without a pool, connections "+free+". Set client.connections "+
-			"to the size of the pool, and "+timeout+", for example")
-	case c.Pool.ConnectTimeout == 0:
-		notes = append(notes, "client.cold_start: with client.pool.connect_timeout = 0, connections "+free+
-			`. Set client.pool.connect_timeout to that of your library, such as "2s" for Jedis or "5s" for redis-py`)
 	}
 	return notes
 }
@@ -266,20 +182,6 @@ func (s *Settings) scriptTimeNotes(w *Workload) []string {
 		}
 	}
 	return nil
-}
-
-// persistenceCaveat explains how a real process would differ when e restarts it from
-// files that lack the latest writes. It returns "" if there is no difference.
-func (s *Settings) persistenceCaveat(e *fault.Event) string {
-	switch n := &s.Node; {
-	case !e.Restarts() || e.Do.Has(fault.ShutsDown) || e.When.Never():
-	case !n.AppendOnly && n.Save != "":
-		return "the simulated node restarts empty, or with all its data if keep_data = true. " +
-			"A real node would load its last snapshot"
-	case n.AppendOnly && n.AppendFsync != "always" && e.Do == fault.DoCrashHost && e.KeepData:
-		return "the simulated node restarts with all its data. A real node would lose the writes since its last fsync"
-	}
-	return ""
 }
 
 // isNonCounterCommand reports whether c is neither an increment nor a decrement.

@@ -110,7 +110,7 @@ func (w *Workload) sameKeys(other *Workload) bool { return w.HasSameKeys(&other.
 // sharesKeys reports whether a run gives two workloads a key in common.
 func (w *Workload) sharesKeys(other *Workload) bool { return w.SharesKeys(&other.Spec) }
 
-// isKeptApartFrom is like [workloads.Spec.IsKeptApartFrom], but knows that a tenant's keys are its own.
-func (w *Workload) isKeptApartFrom(other *Workload) bool {
-	return w.PartOf != other.Name && other.PartOf != w.Name && w.IsKeptApartFrom(&other.Spec)
+// IsKeptApartFrom is like [workloads.Spec.IsKeptApartFrom], but knows that a tenant's keys are its own.
+func (w *Workload) IsKeptApartFrom(other *Workload) bool {
+	return w.PartOf != other.Name && other.PartOf != w.Name && w.Spec.IsKeptApartFrom(&other.Spec)
 }

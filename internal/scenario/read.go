@@ -112,6 +112,7 @@ type input struct {
 	variant Variant
 
 	minDuration time.Duration // see [Scenario.Extended]
+	minSeeds    int           // see [Scenario.SettledLike]
 	isFitted    bool          // root has the speed from [Scenario.WithFittedSpeed]
 }
 
@@ -131,6 +132,7 @@ func (in input) load(earlier *shared) (*Scenario, error) {
 	l.applyOverrides(opts)
 	s.trees[""] = l.root
 	l.header(opts)
+	s.Seeds = max(s.Seeds, in.minSeeds)
 	l.strategies()
 	for i := range s.Strategies {
 		if opts.Load > 0 {

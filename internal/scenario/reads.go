@@ -52,15 +52,15 @@ func (s *Settings) ReadsFromReplicas() bool {
 // CacheOf returns the settings of the local cache that w reads through, which may be disabled.
 func (s *Settings) CacheOf(w *Workload) *cache.Config { return cmp.Or(w.Cache, &s.Client.Cache) }
 
-// unseenWriter returns a workload whose writes should make the reads of w stale, but cannot, or nil if there is none.
-func (s *Settings) unseenWriter(w *Workload) *Workload {
+// UnseenWriter returns a workload whose writes should make the reads of w stale, but cannot, or nil if there is none.
+func (s *Settings) UnseenWriter(w *Workload) *Workload {
 	mayBeStale := s.ReadFromOf(w).UsesReplicas() || s.CacheOf(w).Entries > 0 || s.Proxy.Cache.Enabled()
 	if !mayBeStale || w.ReadShare() == 0 {
 		return nil
 	}
 	for i := range s.Workloads {
 		other := &s.Workloads[i]
-		if other.maySend(wire.Command.Writes) && w.isKeptApartFrom(other) {
+		if other.MaySend(wire.Command.Writes) && w.IsKeptApartFrom(other) {
 			return other
 		}
 	}

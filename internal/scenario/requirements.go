@@ -100,7 +100,7 @@ var nodeRequirements = []requirement{
 	{"node.", "client_output_buffer_limit_pubsub* costs.publish_deliver", "without subscribers in a workload",
 		func(u *usage) bool { return u.anyWorkload(func(w Workload) bool { return w.Subscribers > 0 }) }},
 	{"node.", "busy_reply_threshold", "without EVAL, EVALSHA or FCALL in a workload",
-		func(u *usage) bool { return u.hasConsumers() || u.maySend(wire.Command.IsLua) }},
+		func(u *usage) bool { return u.hasConsumers() || u.MaySend(wire.Command.IsLua) }},
 
 	{"node.", "repl* client_output_buffer_limit_replica* load_rate flush_rate", withoutReplicas,
 		func(u *usage) bool { // a node that restarts loads its own data
@@ -233,7 +233,7 @@ var clientRequirements = []requirement{
 	}},
 
 	{"client.cache.", "*", "without GET, MGET, HGETALL, ZRANGE or a similar read in a workload; other reads bypass it",
-		func(u *usage) bool { return u.maySend(wire.Command.IsCacheable) }},
+		func(u *usage) bool { return u.MaySend(wire.Command.IsCacheable) }},
 	{"client.cache.", "ttl jitter policy warm cost stale_for invalidate tracking_*",
 		"without client.cache.entries = 1 or more",
 		func(u *usage) bool { return u.Client.Cache.Entries > 0 }},
@@ -280,7 +280,7 @@ var otherRequirements = []requirement{
 	{"workload.NAME.", "read_from", withoutReplicas, (*usage).mayReplicate},
 	{"workload.NAME.", "write_popularity wait_replicas queue_rate flush_*",
 		"on a workload that only reads. Add a write such as set or incr",
-		func(u *usage) bool { return u.workload.hasConsumers() || u.workload.maySend(wire.Command.Writes) }},
+		func(u *usage) bool { return u.workload.hasConsumers() || u.workload.MaySend(wire.Command.Writes) }},
 	{"workload.NAME.", "flush_*", "without a command that can be added up, such as incr, hincrby or pfadd",
 		func(u *usage) bool { return u.workload.MayAccumulate() }},
 	{"workload.NAME.", "with_scores", "without a range of a sorted set, such as zrange or zrevrange",
@@ -334,21 +334,21 @@ func (u *usage) allowsRepeats(n int) bool {
 	return u.Client.MaxAttempts == 0 || n < u.Client.MaxAttempts
 }
 
-// maySend reports whether any workload might send a command that satisfies f.
-func (u *usage) maySend(f func(wire.Command) bool) bool {
-	return u.anyWorkload(func(w Workload) bool { return w.maySend(f) })
+// MaySend reports whether any workload might send a command that satisfies f.
+func (u *usage) MaySend(f func(wire.Command) bool) bool {
+	return u.anyWorkload(func(w Workload) bool { return w.MaySend(f) })
 }
 
-// maySend reports whether w might send a command that satisfies f. A workload that does not
+// MaySend reports whether w might send a command that satisfies f. A workload that does not
 // list its commands might send any.
-func (w *Workload) maySend(f func(wire.Command) bool) bool {
+func (w *Workload) MaySend(f func(wire.Command) bool) bool {
 	return len(w.Sent()) == 0 || slices.ContainsFunc(w.Sent(), f)
 }
 
 // MayLoadFromOrigin reports whether any workload might send a read whose misses reach the origin database.
 func (s *Settings) MayLoadFromOrigin() bool {
-	return slices.ContainsFunc(s.Workloads, func(w Workload) bool { return w.maySend(wire.Command.GetsStrings) })
+	return slices.ContainsFunc(s.Workloads, func(w Workload) bool { return w.MaySend(wire.Command.GetsStrings) })
 }
 
 // MayAccumulate reports whether w might send a command that a write buffer can add up.
-func (w *Workload) MayAccumulate() bool { return w.maySend(wire.Command.Accumulates) }
+func (w *Workload) MayAccumulate() bool { return w.MaySend(wire.Command.Accumulates) }

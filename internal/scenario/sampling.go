@@ -27,8 +27,8 @@ import (
 // The loader therefore samples first, so that no key space is too large, and then gives back all keys to those whose
 // sample would change the result, as far as they fit.
 
-// maxRestoredKeys is the largest key space that a run simulates in place of its sample. It takes 2 to 5 GB.
-const maxRestoredKeys = 50_000_000
+// MaxRestoredKeys is the largest key space that a run simulates in place of its sample. It takes 2 to 5 GB.
+const MaxRestoredKeys = 50_000_000
 
 // SampleAbove samples each key space that has more than the given number of keys. It does nothing if slots
 // migrate, because the time that takes depends on every key.
@@ -102,7 +102,7 @@ func (s *Settings) restore(r *KeyRange) bool {
 		}
 	}
 	m := s.estimateMemory()
-	fits := r.Numbers() <= maxRestoredKeys/max(1, len(w.Fields)) && m.sum()+m.keyTables <= maxRunBytes
+	fits := r.Numbers() <= MaxRestoredKeys/max(1, len(w.Fields)) && m.sum()+m.keyTables <= maxRunBytes
 	if !fits {
 		copy(s.Workloads, before)
 	}
@@ -237,7 +237,7 @@ func (s *Settings) distortionOf(group []user) Distortion {
 	kinder := (float64(traffic.deletes*seconds) + inClients) / sample
 	// Even a few more hits would take much of the load off an origin.
 	shedsLoad := func(w user) bool {
-		return w.RejectLocally || s.Origin.Enabled() && w.maySend(wire.Command.GetsStrings)
+		return w.RejectLocally || s.Origin.Enabled() && w.MaySend(wire.Command.GetsStrings)
 	}
 	switch {
 	case inClients > maxKinder*sample || slices.ContainsFunc(group, shedsLoad):
@@ -306,14 +306,9 @@ func (s *Settings) Distorted(least Distortion) (names []string) {
 	return names
 }
 
-// SamplingNote returns the note on the sample of w, which must have one.
-func (w *Workload) SamplingNote() string {
-	note := fmt.Sprintf("workload.%s: simulating a sample of %s of the %s keys. ",
+// samplingNote returns the note on the sample of w, which must have one.
+func (w *Workload) samplingNote() string {
+	return fmt.Sprintf("workload.%s: simulating a sample of %s of the %s keys. "+
+		"Memory reflects all of them, but misses and stale reads only the sample",
 		w.Name, text.Compact.Short(float64(w.StoredKeys())), text.Compact.Short(float64(w.AllKeys())))
-	if w.Distortion == Undistorted {
-		return note + "Memory reflects all of them, but misses and stale reads only the sample"
-	}
-	return note + fmt.Sprintf("These results depend on every key, so misses, cache hits and memory can be far off. "+
-		"Divide the keys, the rates and the primaries until all workloads together have at most %s keys",
-		text.Compact.Short(maxRestoredKeys))
 }

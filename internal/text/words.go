@@ -1,6 +1,8 @@
 package text
 
 import (
+	"fmt"
+	"strings"
 	"unicode"
 	"unicode/utf8"
 
@@ -38,4 +40,13 @@ func Uncapitalize(s string) string {
 		return string(s[0]-'A'+'a') + s[1:]
 	}
 	return s
+}
+
+// FirstFew is like [List], but only counts the rest of more than four names.
+func FirstFew(names []string) string {
+	const most = 4
+	if len(names) <= most {
+		return List(names)
+	}
+	return fmt.Sprintf("%s and %d more", strings.Join(names[:most-1], ", "), len(names)-(most-1))
 }

@@ -29,7 +29,7 @@ func Document(r *result.Review, withDetails bool) *doc.Document {
 	}
 	d.Add(doc.Paragraph("", v.question()), doc.Block{Paragraph: v.problem()}, answer)
 	d.Add(doc.Block{Table: v.comparison()}, doc.Block{Items: v.remarks()})
-	d.Add(doc.Block{Lines: reports.PlanCautions(v.Plans)}, doc.Paragraph("", v.basis()))
+	d.Add(doc.Block{Lines: reports.PlanDoubts(v.Plans)}, doc.Paragraph("", v.basis()))
 	if withDetails {
 		for _, c := range plots.ForReview(r) {
 			d.Add(doc.Block{Image: c.Image(".svg")})

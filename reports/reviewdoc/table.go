@@ -9,6 +9,7 @@ import (
 
 	"hotslot/internal/metric"
 	"hotslot/internal/text"
+	"hotslot/reports"
 	"hotslot/result"
 )
 
@@ -84,7 +85,7 @@ func (v *review) atPeak() string {
 
 // verdictCell returns the mark of p, with the check that it does not pass.
 func (v *review) verdictCell(p *result.Plan) string {
-	mark := map[result.Verdict]string{result.Pass: "✓", result.Fail: "✗", result.Inconclusive: "?"}[p.Verdict]
+	mark := reports.Mark(p.Verdict, p.Doubts())
 	switch s := &p.Stages[p.Flaw.Stage]; p.Flaw.Kind {
 	case result.LoadFlaw:
 		return mark + " " + v.nameMiss(s.Cell)

@@ -48,7 +48,7 @@ func (r *Run) Strategy() *result.Strategy {
 	if c.Topology.Distribution.IsGrid() {
 		s.Members = c.Placement.Machines
 	}
-	s.Accounting = result.Accounting{Events: r.eventRecords(), Fault: r.faultStory(s.Nodes), Unfinished: r.unfinished()}
+	s.Accounting = result.Accounting{Events: r.eventRecords(), Fault: r.faultStory(s.Nodes)}
 	r.completeSeries(s)
 	s.Breakdown.Slowest = breakdown(r.clients.all.latency.Slowest(0.99))
 	if len(r.cl.Timeline.Events) > 0 {

@@ -19,34 +19,50 @@ const settling = 0.05
 // spare is the factor by which an estimate of the time that a run needs errs on the long side.
 const spare = 1.25
 
-// unfinished returns everything for which the run ends too early.
-func (r *Run) unfinished() (all []result.Unfinished) {
-	add := func(kind result.RefKind, name string, until float64) {
-		if until > 0 {
-			all = append(all, result.Unfinished{Subject: result.Ref{Kind: kind, Name: name}, UntilS: until})
-		}
-	}
-	from, rise := r.needsTrafficFrom(), r.lastRise()
-	for i, w := range r.clients.workloads {
-		add(result.WorkloadRef, w.Spec.Name, max(r.timeForWorkload(i), r.timeForOperation(i, from)))
-		all = append(all, r.laterRound(i, rise)...)
-	}
-	for i, e := range r.cl.Config.Events {
-		if !e.IsRepeat {
-			add(result.EventRef, e.Name, r.timeForEvent(i))
-		}
-	}
-	for i, n := range r.cl.Nodes {
-		if primary := r.cl.RunningPrimaryOf(n); primary != nil && n.AwaitsResync(primary) {
-			add(result.NodeRef, r.cl.NodeName(i), r.timeToComplete(r.cl.Span.To, 0))
-		}
-	}
-	return slices.Concat(all, r.unsentCommands(), r.drainingCredit())
+// A Pending is something for which a run ends too early.
+type Pending struct {
+	Name   string
+	UntilS float64 // time since the start of the run that it is likely to need, or 0 if a longer run is no remedy
+	result.Harm
 }
 
-// drainingCredit returns the burst credit if some node ends the run above both its baseline bandwidth and its own
+// PendingWorkloads returns the workloads of which the run does not reach a step, a ramp, a round or any operation.
+func (r *Run) PendingWorkloads() (all []Pending) {
+	from := r.needsTrafficFrom()
+	for i, w := range r.clients.workloads {
+		if until := max(r.timeForWorkload(i), r.timeForOperation(i, from)); until > 0 {
+			all = append(all, Pending{Name: w.Spec.Name, UntilS: until})
+		}
+	}
+	return all
+}
+
+// PendingEvents returns the events whose effect has not shown when the run ends.
+func (r *Run) PendingEvents() (all []Pending) {
+	for i, e := range r.cl.Config.Events {
+		if e.IsRepeat {
+			continue
+		}
+		if until := r.timeForEvent(i); until > 0 {
+			all = append(all, Pending{Name: e.Name, UntilS: until})
+		}
+	}
+	return all
+}
+
+// PendingRounds returns the jobs of which no whole round follows the last rise of the load. A job that repeats is
+// bound to meet the final load, however it is timed.
+func (r *Run) PendingRounds() (all []Pending) {
+	rise := r.lastRise()
+	for i := range r.clients.workloads {
+		all = append(all, r.laterRound(i, rise)...)
+	}
+	return all
+}
+
+// DrainingCredit returns the burst credit if some node ends the run above both its baseline bandwidth and its own
 // mean. Only a longer run can tell a lasting overload from a backlog or a resync.
-func (r *Run) drainingCredit() []result.Unfinished {
+func (r *Run) DrainingCredit() []Pending {
 	const longest = 4 // further time to ask for, as a multiple of the measured interval
 	window := r.cl.Config.FinalWindow
 	if window.Length() == 0 {
@@ -64,12 +80,11 @@ func (r *Run) drainingCredit() []result.Unfinished {
 		further = min(further, (1-mean)/(final-1))
 	}
 	until := spare * (seconds(r.cl.Span.To) + float64(further*MeasuredSeconds(r.cl)))
-	return []result.Unfinished{{Subject: result.Ref{Kind: result.CreditRef}, UntilS: until, Share: final}}
+	return []Pending{{UntilS: until, Harm: result.Harm{Share: final}}}
 }
 
-// laterRound returns workload i if it is a job of which no whole round follows the last rise of the load. A job that
-// repeats is bound to meet the final load, however it is timed.
-func (r *Run) laterRound(i int, rise sim.Time) []result.Unfinished {
+// laterRound returns workload i if it is one of the [Run.PendingRounds].
+func (r *Run) laterRound(i int, rise sim.Time) []Pending {
 	const longestWait = time.Minute // for the next round
 	spec, bursts := r.clients.workloads[i].Spec, r.clients.groups[i].job
 	if bursts == nil || spec.IsDaily() {
@@ -81,7 +96,7 @@ func (r *Run) laterRound(i int, rise sim.Time) []result.Unfinished {
 	if due <= first || done == 1 && judged <= r.cl.Span.To {   // The first round is needed in any case.
 		return nil
 	}
-	u := result.Unfinished{Subject: result.Ref{Kind: result.RoundRef, Name: spec.Name}}
+	u := Pending{Name: spec.Name}
 	switch {
 	case due.Sub(r.cl.Span.To) > longestWait: // The remedy is a later start, and not a longer run.
 	case done == 0: // It takes about as long as the earlier rounds.
@@ -89,7 +104,7 @@ func (r *Run) laterRound(i int, rise sim.Time) []result.Unfinished {
 	default:
 		u.UntilS = max(seconds(judged), r.timeToComplete(due, done))
 	}
-	return []result.Unfinished{u}
+	return []Pending{u}
 }
 
 // lastRise returns the time from which every workload has at least its final rate, up to the end of the run.
@@ -100,9 +115,9 @@ func (r *Run) lastRise() (last sim.Time) {
 	return min(last, r.cl.Span.To)
 }
 
-// unsentCommands returns the commands of a mix that the run has not measured. A much faster call of the same command,
+// UnsentCommands returns the commands of a mix that the run has not measured. A much faster call of the same command,
 // as on the smaller keys of another workload, does not count.
-func (r *Run) unsentCommands() (all []result.Unfinished) {
+func (r *Run) UnsentCommands() (all []Pending) {
 	const calls = 10 // to expect in a run that is long enough
 	for i, w := range r.clients.workloads {
 		started := float64(r.clients.groups[i].Started)
@@ -115,10 +130,10 @@ func (r *Run) unsentCommands() (all []result.Unfinished) {
 			if longest >= cost/2 {
 				continue
 			}
-			subject := result.Ref{Kind: result.CommandRef, Name: r.cl.Config.Costs.CommandName(op.Command)}
+			name := r.cl.Config.Costs.CommandName(op.Command)
 			until := seconds(r.cl.Span.From) + MeasuredSeconds(r.cl)*calls/expected
 			latency := time.Duration(w.Spec.PagesOf(op.Command)) * (cost + r.networkTime(op))
-			all = append(all, result.Unfinished{Subject: subject, UntilS: until, CostUs: micros(latency)})
+			all = append(all, Pending{name, until, result.Harm{CostUs: micros(latency)}})
 		}
 	}
 	return all

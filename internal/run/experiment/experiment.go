@@ -54,8 +54,9 @@ type Options struct {
 	Playback *Focus         // if not nil, the result includes a playback of the first seed's run
 	Cache    *Cache         // if not nil, reuse and store finished runs
 	// Keys, if not nil, holds the key tables of earlier runs, which can take longer to build than a short run does.
-	Keys  *workloads.Cache
-	Turns Turns
+	Keys     *workloads.Cache
+	Turns    Turns
+	Settling Settling
 	// MaxEvents, unless it is 0, ends a run that has had more events than this with [cluster.ErrTooLarge].
 	MaxEvents uint64
 	// OnAdvance, if not nil, is called now and then during each simulation, with the name of its strategy, the share
@@ -78,24 +79,39 @@ type Focus = playback.Focus
 // other error, the result is nil.
 //
 // If s states no duration and a verdict is inconclusive for lack of time, Run repeats the experiment with a longer
-// one; see [scenario.Scenario.Extended].
+// one; see [scenario.Scenario.Extended]. It then settles the doubts that remain; see [Settling].
 func Run(ctx context.Context, s *scenario.Scenario, opts Options) (*result.Result, error) {
 	const maxExtensions = 3 // A fault that repeats can leave any run unfinished.
 	for extensions := 0; ; extensions++ {
-		r, err := runOnce(ctx, s, opts)
-		if err != nil || r.NeededDuration() == 0 || extensions == maxExtensions || opts.Outside != nil {
+		e := newExperiment(s, opts)
+		r, err := e.run(ctx)
+		if err != nil || opts.Outside != nil {
 			return r, err
 		}
-		var isLonger bool
-		if s, isLonger = s.Extended(r.NeededDuration()); !isLonger {
+		if r.NeededDuration() > 0 && extensions < maxExtensions {
+			if longer, isLonger := s.Extended(r.NeededDuration()); isLonger {
+				s = longer
+				continue
+			}
+		}
+		if opts.Settling == KeepDoubts || s.IsExcerpt() {
 			return r, nil
 		}
+		r, err = e.settle(ctx, r)
+		if err != nil && ctx.Err() == nil {
+			return nil, err
+		}
+		r.Partial = err != nil
+		return r, err
 	}
 }
 
-// runOnce is like [Run], but keeps the duration of s.
-func runOnce(ctx context.Context, s *scenario.Scenario, opts Options) (*result.Result, error) {
-	e := &experiment{scenario: s, options: opts, overruns: overruns{byStrategy: map[int]*RunError{}}}
+func newExperiment(s *scenario.Scenario, opts Options) *experiment {
+	return &experiment{scenario: s, options: opts, overruns: overruns{byStrategy: map[int]*RunError{}}}
+}
+
+// run is like [Run], but keeps the duration, the seeds and the doubts.
+func (e *experiment) run(ctx context.Context) (*result.Result, error) {
 	if err := e.prepare(ctx); err != nil {
 		return nil, err
 	}
@@ -152,11 +168,13 @@ func (p *Panic) Error() string { return fmt.Sprintf("internal error: %v", p.Valu
 type experiment struct {
 	scenario *scenario.Scenario
 	options  Options
-	specs    []*runSpec  // one per strategy
-	samples  [][]*sample // indexed by strategy and seed; nil for an unfinished run
-	shard    Shard       // selects the runs to simulate
+	specs    []*runSpec                    // one per strategy
+	samples  [][]*sample                   // indexed by strategy and seed; nil for an unfinished run
+	selects  func(strategy, seed int) bool // the runs to simulate, by index; nil for all
 	overruns overruns
 	auto     *result.AutoSeeds // nil if the number of seeds is fixed
+
+	laterPeriods []threshold.Threshold // are measured too, but not reported; see [settler.laterLimits]
 }
 
 // prepare creates a runSpec for each strategy and builds its key tables. With a run cache,
@@ -169,24 +187,31 @@ func (e *experiment) prepare(ctx context.Context) error {
 	if e.options.Keys == nil {
 		e.options.Keys = workloads.NewCache()
 	}
-	for _, s := range e.scenario.Strategies {
-		p := &runSpec{strategy: s, quantities: e.requiredQuantities(s.Name), slos: objectivesOf(e.scenario, s.Name)}
-		p.build = sync.OnceValues(func() (*runSpec, error) { return newRunSpec(s, p.quantities, e.options.Keys) })
-		e.specs = append(e.specs, p)
-		e.samples = append(e.samples, make([]*sample, e.scenario.Seeds))
-		if e.options.Cache != nil || e.options.Turns != nil {
-			continue
-		}
+	e.addSpecs()
+	if e.options.Cache != nil || e.options.Turns != nil {
+		return nil
+	}
+	for _, p := range e.specs {
 		_, err := interruptibly(ctx, p.build)
 		switch fault := (*Panic)(nil); {
 		case ctx.Err() != nil: // no run will start, so the tables are not needed
 		case errors.As(err, &fault):
-			return &RunError{Strategy: s.Name, Seed: e.seed(0), Err: err}
+			return &RunError{Strategy: p.strategy.Name, Seed: e.seed(0), Err: err}
 		case err != nil:
 			return err
 		}
 	}
 	return nil
+}
+
+// addSpecs creates a runSpec for each strategy, without its key tables.
+func (e *experiment) addSpecs() {
+	for _, s := range e.scenario.Strategies {
+		p := &runSpec{strategy: s, quantities: e.requiredQuantities(s.Name), slos: objectivesOf(e.scenario, s.Name)}
+		p.build = sync.OnceValues(func() (*runSpec, error) { return newRunSpec(s, p.quantities, e.options.Keys) })
+		e.specs = append(e.specs, p)
+		e.samples = append(e.samples, make([]*sample, e.scenario.Seeds))
+	}
 }
 
 // requiredQuantities returns the quantities that thresholds need from a strategy, including their
@@ -200,7 +225,7 @@ func (e *experiment) requiredQuantities(strategy string) []result.Quantity {
 			}
 		}
 	}
-	for _, t := range slices.Concat(e.scenario.Assertions, e.scenario.SLO) {
+	for _, t := range slices.Concat(e.scenario.Assertions, e.scenario.SLO, e.laterPeriods) {
 		add(t.Strategy, t.Quantity)
 		if t.Reference != nil {
 			add(t.Reference.Strategy, t.Reference.Quantity)
@@ -247,7 +272,8 @@ func (e *experiment) runAll(ctx context.Context, from int) error {
 			if ctx.Err() != nil {
 				return context.Cause(ctx)
 			}
-			if e.shard.Has(i) && e.samples[strategy][seed] == nil && !e.overruns.has(strategy) {
+			isSelected := e.selects == nil || e.selects(strategy, seed)
+			if isSelected && e.samples[strategy][seed] == nil && !e.overruns.has(strategy) {
 				s, err := e.runOne(ctx, e.specs[strategy], e.seed(seed))
 				if err != nil && !e.overruns.record(strategy, err) {
 					return cmp.Or(context.Cause(ctx), err)
@@ -349,23 +375,30 @@ func (e *experiment) result(partial bool) *result.Result {
 		st.Traffic, st.Data = p.strategy.Settings.Traffic(), p.strategy.Settings.Data()
 		st.Question = diff.Version{Scenario: s, Strategy: &s.Strategies[i]}.Summary()
 		st.Safeguards = p.strategy.Settings.Safeguards()
-		if st.Seeds > 0 {
-			st.SLO = e.judgeSLO(&st, &p.strategy.Settings, paired)
-			diagnosis.Conclude(&st)
-		}
 		r.Strategies = append(r.Strategies, st)
 	}
-	for i := range r.Strategies {
-		if i != r.Baseline && len(finished) > 0 {
-			r.Strategies[i].Comparison = baselineRatios(e.estimator(), r.Strategies[r.Baseline].Name, paired[i],
-				paired[r.Baseline])
-		}
+	if len(finished) > 0 {
+		e.judgeStrategies(r, paired)
 	}
 	for _, t := range s.Assertions {
-		r.Assertions = append(r.Assertions, e.judge(t, paired))
+		r.Assertions = append(r.Assertions, e.judgeAssertion(t, paired))
 	}
 	ranking.Order(r)
 	return r
+}
+
+// judgeStrategies gives each strategy of r its verdict, and compares it with the baseline.
+func (e *experiment) judgeStrategies(r *result.Result, paired [][]*sample) {
+	base := &r.Strategies[r.Baseline]
+	base.SLO = e.judgeSLO(r.Baseline, base, nil, paired)
+	for i := range r.Strategies {
+		s := &r.Strategies[i]
+		if s != base {
+			s.SLO = e.judgeSLO(i, s, base, paired)
+			s.Comparison = baselineRatios(e.estimator(), base.Name, paired[i], paired[r.Baseline])
+		}
+		diagnosis.Conclude(s)
+	}
 }
 
 // scenarioOf identifies the scenario and the simulator version for a result.
@@ -472,29 +505,7 @@ func (e *experiment) judge(t threshold.Threshold, paired [][]*sample) result.Thr
 		measured.Verdict, measured.AtLeast = result.Inconclusive, true
 		measured.Reason = "only a lower bound: still in progress when the run ended"
 	}
-	if e.lacksKeys(t, measured.Verdict) {
-		measured.Verdict, measured.LacksKeys = result.Inconclusive, true
-		measured.Reason = "it depends on every key, and only a sample of the keys fits"
-	}
-	if e.scenario.Basis.Invented() != nil {
-		measured.Verdict, measured.Reason = result.Inconclusive, "an input of the scenario is invented"
-	}
 	return measured
-}
-
-// lacksKeys reports whether a sample of the keys voids the verdict on t. If the sample lightens the load, a missed
-// objective still stands.
-func (e *experiment) lacksKeys(t threshold.Threshold, verdict result.Verdict) bool {
-	isMain := !t.IsDefault || t.Quantity.IsLatency() // The other defaults would only repeat the doubt.
-	needsWholeLoad := isMain && (verdict != result.Fail || !t.IsObjective())
-	lacks := func(strategy string, q result.Quantity) bool {
-		return slices.ContainsFunc(e.specs, func(p *runSpec) bool {
-			s := &p.strategy.Settings
-			return p.strategy.Name == strategy &&
-				(s.LacksKeysFor(q) || needsWholeLoad && s.Distorted(scenario.DistortsLoad) != nil)
-		})
-	}
-	return lacks(t.Strategy, t.Quantity) || t.Reference != nil && lacks(t.Reference.Strategy, t.Reference.Quantity)
 }
 
 // limitsRecovery reports whether t is a fixed, finite limit on the recovery time.

@@ -6,6 +6,7 @@ import (
 	"math"
 	"slices"
 
+	"hotslot/internal/run/doubt"
 	"hotslot/internal/run/ranking"
 	"hotslot/internal/scenario"
 	"hotslot/result"
@@ -27,6 +28,7 @@ type PartRun struct {
 	Seed        int             `json:"seed"` // index among the scenario's seeds
 	Outcome     result.Strategy `json:"outcome"`
 	Values      []uint64        `json:"values"` // threshold metrics as float64 bits, because JSON has no Inf or NaN
+	Doubts      []doubt.Finding `json:"doubts,omitempty"`
 	Fingerprint uint64          `json:"fingerprint"`
 	Operations  uint64          `json:"operations"`
 	Events      uint64          `json:"events"`
@@ -34,7 +36,8 @@ type PartRun struct {
 
 // toPartRun converts s for storage. It leaves Strategy and Seed unset.
 func (s *sample) toPartRun() PartRun {
-	r := PartRun{Outcome: s.Strategy, Fingerprint: s.fingerprint, Operations: s.operations, Events: s.events}
+	r := PartRun{Outcome: s.Strategy, Fingerprint: s.fingerprint, Operations: s.operations, Events: s.events,
+		Doubts: s.doubts}
 	for _, v := range s.values {
 		r.Values = append(r.Values, math.Float64bits(v))
 	}
@@ -43,7 +46,8 @@ func (s *sample) toPartRun() PartRun {
 
 // sample converts a stored run back to a sample.
 func (r *PartRun) sample() *sample {
-	s := &sample{Strategy: r.Outcome, fingerprint: r.Fingerprint, operations: r.Operations, events: r.Events}
+	s := &sample{Strategy: r.Outcome, fingerprint: r.Fingerprint, operations: r.Operations, events: r.Events,
+		doubts: r.Doubts}
 	for _, bits := range r.Values {
 		s.values = append(s.values, math.Float64frombits(bits))
 	}
@@ -53,12 +57,8 @@ func (r *PartRun) sample() *sample {
 // RunPart simulates the runs that belong to a shard. If the number of seeds is
 // automatic, it covers the maximum number, because no shard can tell when to stop.
 func RunPart(ctx context.Context, s *scenario.Scenario, shard Shard, o Options) (*Part, error) {
-	e := &experiment{
-		scenario: s,
-		options:  o,
-		overruns: overruns{byStrategy: map[int]*RunError{}},
-		shard:    shard,
-	}
+	e := newExperiment(s, o)
+	e.selects = func(strategy, seed int) bool { return shard.Has(seed*len(s.Strategies) + strategy) }
 	if err := e.prepare(ctx); err != nil {
 		return nil, err
 	}
@@ -83,14 +83,11 @@ func RunPart(ctx context.Context, s *scenario.Scenario, shard Shard, o Options) 
 }
 
 // Merge combines the output of [RunPart] into the result that [Run] would have
-// returned. It returns an error if parts are missing, duplicated or inconsistent,
+// returned without further runs. It returns an error if parts are missing, duplicated or inconsistent,
 // or belong to a different scenario.
 func Merge(s *scenario.Scenario, parts []*Part) (*result.Result, error) {
-	e := &experiment{scenario: s}
-	for _, st := range s.Strategies {
-		e.specs = append(e.specs, &runSpec{strategy: st, quantities: e.requiredQuantities(st.Name)})
-		e.samples = append(e.samples, make([]*sample, s.Seeds))
-	}
+	e := newExperiment(s, Options{})
+	e.addSpecs()
 	if err := checkParts(s, parts); err != nil {
 		return nil, err
 	}

@@ -12,6 +12,7 @@ import (
 	"hotslot/internal/metric"
 	"hotslot/internal/run/collect"
 	"hotslot/internal/run/diagnosis"
+	"hotslot/internal/run/doubt"
 	"hotslot/internal/run/playback"
 	"hotslot/internal/scenario"
 	"hotslot/internal/text"
@@ -35,6 +36,7 @@ import (
 type sample struct {
 	result.Strategy
 	values      []float64 // threshold metrics, in the order of runSpec.quantities
+	doubts      []doubt.Finding
 	fingerprint uint64
 	operations  uint64
 	events      uint64
@@ -341,10 +343,11 @@ func (p *runSpec) run(
 	if out.values, err = p.values(ctx, seed, m); err != nil {
 		return nil, err
 	}
-	if err = p.checkStart(ctx, seed, m, out); err != nil {
+	evidence := &doubt.Evidence{Settings: &p.strategy.Settings, Run: m, Outcome: &out.Strategy}
+	if evidence.HasFlushed, err = p.checkStart(ctx, seed, m, out); err != nil {
 		return nil, err
 	}
-	out.Accounting.Cautions = p.cautions(m, &out.Strategy, slos)
+	out.doubts = doubt.Detect(evidence, slos)
 	if o.Events {
 		out.lines = m.Lines()
 	}

@@ -23,7 +23,7 @@ type Shard struct {
 // dealt round-robin so that all shards take about the same time.
 func (s Shard) Has(i int) bool { return s.Count == 0 || i%s.Count == s.Index-1 }
 
-const partKind = "hotslot.part/2"
+const partKind = "hotslot.part/3"
 
 func (s Shard) fileName() string { return fmt.Sprintf("part-%d-of-%d.json", s.Index, s.Count) }
 

@@ -1,13 +1,16 @@
 package experiment
 
 import (
-	"cmp"
 	"math"
 	"slices"
+	"time"
 
 	"hotslot/internal/metric"
+	"hotslot/internal/run/compare"
+	"hotslot/internal/run/doubt"
 	"hotslot/internal/run/ranking"
 	"hotslot/internal/scenario"
+	"hotslot/internal/scenario/threshold"
 	"hotslot/result"
 )
 
@@ -19,77 +22,89 @@ func objectivesOf(s *scenario.Scenario, strategy string) (all []result.Condition
 	return all
 }
 
-// judgeSLO evaluates the SLO of s, whose seeds have been combined. It is the only place that decides
-// whether a strategy is acceptable.
-func (e *experiment) judgeSLO(s *result.Strategy, settings *scenario.Settings, paired [][]*sample) result.SLO {
-	slo := result.SLO{Verdict: result.Pass, Distance: 1, Invented: e.scenario.Basis.Invented()}
-	slo.Sampled = settings.Distorted(scenario.DistortsHits)
-	// The time that the runs need in all and for their events, in seconds since their start.
-	until, lastEvent := 0.0, 0.0
-	if !e.scenario.IsExcerpt() {
-		objectives := objectivesOf(e.scenario, s.Name)
-		for _, u := range s.Accounting.Unfinished {
-			if !u.Matters(objectives) {
-				continue
-			}
-			slo.Unfinished = append(slo.Unfinished, u.Subject)
-			until = max(until, u.UntilS)
-			if u.Subject.Kind == result.EventRef {
-				lastEvent = max(lastEvent, u.UntilS)
-			}
-		}
+// judgeSLO evaluates the SLO of strategy i, whose seeds have been combined in s. It is the only place that decides
+// whether a strategy is acceptable. The baseline must have its verdict, or be nil.
+func (e *experiment) judgeSLO(i int, s, baseline *result.Strategy, paired [][]*sample) result.SLO {
+	st := &e.specs[i].strategy
+	evidence := &doubt.Evidence{Settings: &st.Settings, Outcome: s, Baseline: baseline,
+		Invented: e.scenario.Basis.Invented(), IsExcerpt: e.scenario.IsExcerpt()}
+	for _, run := range paired[i] {
+		evidence.Findings = append(evidence.Findings, run.doubts...)
 	}
-	for _, t := range e.scenario.SLOOf(s.Name) {
-		judged := e.judge(t, paired)
-		// Later traffic can still free the operations that hang in an unfinished outage, so only its length counts.
-		isInOutage := s.Accounting.Fault != nil && !s.Accounting.Fault.Recovered
-		if t.IsMoot(judged.Value) || isInOutage && t.IsDefault && t.Caps(metric.Unanswered) {
+	// Later traffic can still free the operations that hang in an unfinished outage, so only its length counts.
+	isInOutage := s.Accounting.Fault != nil && !s.Accounting.Fault.Recovered
+	for _, t := range e.scenario.SLOOf(st.Name) {
+		l := doubt.Limit{Threshold: e.judge(t, paired), UntilS: e.timeToJudgeRecovery(t, paired)}
+		if t.IsMoot(l.Value) || isInOutage && t.IsDefault && t.Caps(metric.Unanswered) {
 			continue
 		}
-		if e.dependsOnStart(t, judged.Verdict, s, paired) {
-			judged.Verdict, judged.DependsOnStart = result.Inconclusive, true
-			judged.Reason = "the run has not settled, and its start decides the verdict"
-		}
-		omitted := settings.Omission(t.Quantity, t.IsDefault)
-		if !e.scenario.IsExcerpt() { // An excerpt, such as a failure test, need not complete every job.
-			omitted = cmp.Or(omitted, unrepeatedWork(s, t.Quantity))
-		}
-		if omitted.Kind != "" && judged.Verdict == result.Pass {
-			judged.Verdict, judged.Omits = result.Inconclusive, omitted
-			judged.Reason = "a run does not measure the whole effect of " + omitted.Subject
-		}
-		if slo.Unfinished != nil && slices.Contains(e.values(s.Name, t.Quantity, paired), unknowable) {
-			judged.Verdict = result.Inconclusive // Its window may be yet to come.
-		}
-		until = max(until, e.timeToJudgeRecovery(t, paired))
-		if lastEvent > 0 && limitsRecovery(t) { // An event that the runs have not reached may cause an outage.
-			until = max(until, lastEvent+float64(t.Low)/1e6)
-		}
-		judged.Line = 0 // The outcome of a strategy must not depend on the layout of the file.
-		slo.Thresholds = append(slo.Thresholds, judged)
-		slo.Distance = min(slo.Distance*ranking.Excess(s, &judged), math.MaxFloat32) // JSON has no infinity.
+		l.Line = 0 // The outcome of a strategy must not depend on the layout of the file.
+		l.AwaitsEvent = slices.Contains(e.values(st.Name, t.Quantity, paired), unknowable)
+		t.Quantity = settled(t.Quantity)
+		l.Settled = e.judgeAsMeasured(t, paired)
+		evidence.Limits = append(evidence.Limits, l)
 	}
-	switch {
-	case len(slo.With(result.Fail)) > 0:
-		slo.Verdict = result.Fail
-	case len(slo.With(result.Inconclusive)) > 0, len(slo.Invented) > 0, len(slo.Unfinished) > 0:
-		slo.Verdict = result.Inconclusive
+	slo := doubt.Judge(evidence)
+	slo.Distance = 1
+	for j := range slo.Thresholds {
+		slo.Distance = min(slo.Distance*ranking.Excess(s, &slo.Thresholds[j]), math.MaxFloat32) // JSON has no infinity.
 	}
-	needed := max(settings.DurationUntil(until), settings.FullDuration())
-	if slo.Verdict == result.Inconclusive && until > 0 && needed > settings.Duration {
-		slo.NeededS = needed.Seconds()
+	for j := range slo.Doubts {
+		slo.Doubts[j].Needs = e.needs(&slo.Doubts[j], &st.Settings)
 	}
 	return slo
 }
 
-// unrepeatedWork returns an omission if q is the duration of a job with failed operations, or else the zero value.
-func unrepeatedWork(s *result.Strategy, q result.Quantity) result.Omission {
-	for i := range s.Workloads {
-		w := &s.Workloads[i]
-		isTimed := q.Metric == metric.JobDuration && w.Job != nil && cmp.Or(q.Selector["workload"], w.Name) == w.Name
-		if isTimed && w.Errors.Rate > 0 {
-			return result.Omission{Kind: result.UnrepeatedWork, Subject: w.Name}
+// growth is the factor by which a run or its seeds grow if there is no estimate of what would settle a doubt.
+const growth = 4
+
+// needs returns the value of [result.Doubt.Needs] for a doubt about a strategy with the settings s.
+func (e *experiment) needs(d *result.Doubt, s *scenario.Settings) result.Extent {
+	var duration time.Duration
+	switch {
+	case d.IsMoot || d.Effect == result.Informs:
+	case d.Root == result.ChanceRoot:
+		return e.extent(0, max(compare.MinSeeds, growth*e.scenario.Seeds))
+	case d.Root == result.TimeRoot && d.UntilS > 0:
+		duration = max(s.DurationUntil(d.UntilS), s.FullDuration())
+	case d.Root == result.TimeRoot && d.Effect == result.Marks:
+		duration = s.DurationUntil((s.Warmup + growth*s.Duration).Seconds())
+	}
+	if duration <= s.Duration {
+		return result.Extent{}
+	}
+	return e.extent(duration, 0)
+}
+
+// extent prices the experiment with a longer duration or with more seeds. The other argument is 0.
+func (e *experiment) extent(duration time.Duration, seeds int) result.Extent {
+	s := e.scenario.Lasting(duration)
+	s.Seeds = max(s.Seeds, seeds)
+	return result.Extent{DurationS: duration.Seconds(), Seeds: seeds, CPUS: s.EstimateCPU().Seconds()}
+}
+
+// judgeAssertion evaluates an assertion. It is about what the runs show, so only the doubts that take the meaning from
+// their values apply to it: an invented input, and a sample of the keys.
+func (e *experiment) judgeAssertion(t threshold.Threshold, paired [][]*sample) result.Threshold {
+	judged := e.judge(t, paired)
+	sides := []result.Reference{{Strategy: t.Strategy, Quantity: t.Quantity}}
+	if t.Reference != nil {
+		sides = append(sides, *t.Reference)
+	}
+	for _, side := range sides {
+		st := e.scenario.Strategy(side.Strategy)
+		if st == nil { // It has exceeded the simulator's limits.
+			continue
+		}
+		l := doubt.Limit{Threshold: judged}
+		l.Quantity = side.Quantity
+		if !t.IsObjective() { // A lighter load can also be why it fails.
+			l.Verdict = result.Pass
+		}
+		evidence := &doubt.Evidence{Settings: &st.Settings, Invented: e.scenario.Basis.Invented(), Limits: []doubt.Limit{l}}
+		if u := doubt.Judge(evidence).Thresholds[0]; u.VoidedBy == result.InventedInput || u.VoidedBy == result.KeySample {
+			judged.Verdict, judged.VoidedBy, judged.Reason = u.Verdict, u.VoidedBy, u.Reason
 		}
 	}
-	return result.Omission{}
+	return judged
 }

@@ -252,9 +252,9 @@ func TestDefaultDurationDoesNotWaitForRareRound(t *testing.T) {
 	r := run(t, parse(t, `[workload]
 job = { kind = "burst", keys = "r:%d", count = 9, size = 9, every = "1h", from = "2s" }
 api = { kind = "keys", keys = "k:%d", count = 9, rate = "9/s", steps = [{ at = "4s", rate = "20/s" }] }`), Options{})
-	want := []result.Ref{{Kind: result.RoundRef, Name: "job"}}
-	if slo := r.Strategies[0].SLO; r.Duration != 10 || !slices.Equal(slo.Unfinished, want) {
-		t.Errorf("got %v s with %v unfinished, want 10 s with %v", r.Duration, slo.Unfinished, want)
+	want := result.Ref{Kind: result.WorkloadRef, Name: "job"}
+	if slo := r.Strategies[0].SLO; r.Duration != 10 || len(slo.Gaps()) != 1 || !slo.Gaps().Has("later-round", want) {
+		t.Errorf("got %v s with %v unfinished, want 10 s with %v", r.Duration, slo.Gaps(), want)
 	}
 }
 

@@ -150,6 +150,7 @@ type job struct {
 	operations float64
 	isProbe    bool
 	maxEvents  uint64
+	settling   experiment.Settling
 
 	done, total int // runs
 	result      *result.Result
@@ -197,7 +198,7 @@ func (l *Lab) plan(trials []Trial) (jobs []*job, err error) {
 	operations, runs := 0.0, 0
 	for _, t := range trials {
 		j := &job{key: t.key(), isProbe: t.kind == result.LightFailureRun || t.kind == result.ShortRun}
-		j.maxEvents = t.MaxEvents
+		j.maxEvents, j.settling = t.MaxEvents, t.Settling
 		if l.paid[j.key] || slices.ContainsFunc(jobs, func(other *job) bool { return other.key == j.key }) {
 			continue
 		}
@@ -251,7 +252,7 @@ func (l *Lab) simulate(ctx context.Context, jobs []*job) error {
 		if j.isProbe { // No page shows it, and its recording would stay in memory.
 			own.Playback = nil
 		}
-		own.MaxEvents = j.maxEvents
+		own.MaxEvents, own.Settling = j.maxEvents, j.settling
 		own.Progress = func(done, total int) { report(j, done, total) }
 		j.result, j.err = l.results.get(ctx, j.key, func() (*result.Result, error) {
 			return l.options.Simulate(ctx, j.scenario, own)

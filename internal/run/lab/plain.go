@@ -155,13 +155,13 @@ func decimals(x float64, n int) float64 { return math.Round(x*math.Pow10(n)) / m
 // is not for the lab to choose: the scenario states it, or has something at a fixed time that it would move out of the
 // measurement.
 func (t Trial) Lengthened(c *result.Check) (Trial, bool) {
-	if c.SLO.NeededS > 0 && !t.isTimed() {
-		longer := t.Lasting(fromSeconds(c.SLO.NeededS))
+	if needed := c.SLO.Needs().DurationS; needed > 0 && !t.isTimed() {
+		longer := t.Lasting(fromSeconds(needed))
 		_, err := longer.load() // It may exceed the limit on the length of a run.
-		isRare := slices.ContainsFunc(c.SLO.Unfinished, func(u result.Ref) bool { return u.Kind == result.WritesRef })
+		isRare := c.SLO.Gaps().Has(result.RareWrites)
 		return longer, err == nil && (!isRare || longer.Operations() <= longRun)
 	}
-	if !c.SLO.DependsOnStart() || t.states("warmup") || t.isTimed() || t.varies() {
+	if c.SLO.Gaps(result.StartRoot) == nil || t.states("warmup") || t.isTimed() || t.varies() {
 		return t, false
 	}
 	u := c.Strategy.Unsettled

@@ -24,6 +24,8 @@ type Trial struct {
 	Seeds     int
 	Limits    []threshold.Threshold // take the place of the SLO
 	MaxEvents uint64                // of each run; see [experiment.Options]
+	// Settling is [experiment.KeepDoubts] in the result of [NewTrial], because a search settles only its answer.
+	Settling experiment.Settling
 
 	base    *scenario.Scenario
 	variant scenario.Variant   // without the load and the duration
@@ -37,8 +39,8 @@ type Trial struct {
 	pilot    string // identifies variant.SlotLoads
 }
 
-// AsWritten returns the trial that runs every strategy of s with its own thresholds. Only its seeds can be
-// changed; they are those of s while Seeds is 0.
+// AsWritten returns the trial that runs every strategy of s with its own thresholds. Only its settling and its seeds
+// can be changed; the seeds are those of s while Seeds is 0.
 func AsWritten(s *scenario.Scenario) Trial { return Trial{base: s} }
 
 // NewTrial returns a plain run of one strategy of s, with the scenario's seeds, duration and SLO. A variant that names
@@ -57,6 +59,7 @@ func NewTrial(s *scenario.Scenario, v scenario.Variant) (Trial, error) {
 		Seed:     written.Seed,
 		Seeds:    written.Seeds,
 		Limits:   written.SLO,
+		Settling: experiment.KeepDoubts,
 		base:     s,
 		variant:  v,
 		written:  written,
@@ -149,6 +152,13 @@ func (t Trial) Excerpt() Trial {
 	return t
 }
 
+// TestingDoubts returns t as a run that tests its doubts about time and chance, given its outcome without that. It
+// reports false if t has not passed or has no such doubts. An excerpt, such as a failure test, never tests them.
+func (t Trial) TestingDoubts(outcome *result.SLO) (Trial, bool) {
+	t.Settling = experiment.TestDoubts
+	return t, outcome.IsMet() && outcome.Testable(result.TimeRoot, result.ChanceRoot) != nil && !t.isExcerpt()
+}
+
 // isExcerpt reports whether t is judged like [Trial.Excerpt]. Short runs and runs through a failure always are.
 func (t *Trial) isExcerpt() bool {
 	return t.variant.IsExcerpt || t.kind == result.ShortRun || t.lost != ""
@@ -221,14 +231,14 @@ type trialKey struct {
 
 func (t *Trial) key() trialKey {
 	if t.written == nil {
-		return trialKey{t.base, experiment.Hash(t.Seed, t.Seeds)}
+		return trialKey{t.base, experiment.Hash(t.Seed, t.Seeds, t.Settling)}
 	}
 	var limits []any
 	for _, l := range t.Limits {
 		limits = append(limits, l.Expr, l.Low, l.IsDefault)
 	}
 	v := &t.variant
-	return trialKey{t.base, experiment.Hash(t.name(), t.kind, t.Seed, t.Seeds, t.MaxEvents, limits,
+	return trialKey{t.base, experiment.Hash(t.name(), t.kind, t.Seed, t.Seeds, t.MaxEvents, t.Settling, limits,
 		v.Base, v.Shared.Strings(), t.changes().Strings(), v.Alignment, v.Abridgment, t.pilot)}
 }
 
@@ -279,7 +289,6 @@ func (t *Trial) Check(s *result.Strategy) *result.Check {
 		Memory:     s.Cost.MemoryNeeded,
 		Machines:   s.Cost.Machines,
 		Monthly:    s.Cost.Monthly,
-		Cautions:   s.Accounting.Cautions,
 		Strategy:   s,
 	}
 	if !s.HasLatency() || s.Overloaded {
@@ -318,7 +327,7 @@ func (t *Trial) expectation(judged *result.SLO) result.Expectation {
 		case l.AtPeak && t.forecast.HoldPeak:
 		case i >= 0 && judged.Thresholds[i].Verdict == result.Fail:
 			return result.ExpectMiss
-		case i < 0 || judged.Thresholds[i].Verdict != result.Pass || len(judged.Unfinished) > 0:
+		case i < 0 || judged.Thresholds[i].Verdict != result.Pass || judged.Gaps() != nil:
 			expect = result.ExpectAny
 		}
 	}

@@ -26,7 +26,8 @@ func ChooseCapacity(c *result.Capacity) {
 	baseline := c.Strategies[max(0, slices.IndexFunc(c.Strategies, isBaseline))] // One part of a job may lack it.
 	keyOf := func(s result.StrategyCapacity) key {
 		shortfall := math.Floor(10 * (1 - float64(s.Factor[0])/highestLoad)) // in steps of 10%
-		outcome := key{holds(result.ByWork, !isLastResort(s.Caveats)), {result.ByCapacity, []float64{shortfall}}}
+		outcome := key{holds(result.ByWork, !isLastResort(s.Caveats)), {result.ByCapacity, []float64{shortfall}},
+			doubtTerm(true, s.Doubts)}
 		return slices.Concat(outcome, priceOf(s.Footprint, baseline.Footprint, s.Caveats).key())
 	}
 	slices.SortFunc(all, func(x, y result.StrategyCapacity) int {

@@ -105,12 +105,21 @@ func (b *Baseline) key(s *result.Strategy) key {
 	outcome := key{
 		holds(result.ByImprovement, s.Improves),
 		holds(result.ByWork, doesTheWork(s)),
-		holds(result.ByDuration, s.SLO.Verdict != result.Inconclusive || len(s.SLO.Unfinished) == 0),
+		holds(result.ByDuration, !s.SLO.CannotTell(result.TimeRoot)),
 		holds(result.ByVerdict, s.SLO.IsMet()),
 		{result.ByMiss, miss(s)},
+		doubtTerm(s.SLO.IsMet(), s.SLO.Doubts),
 		holds(result.ByHeadroom, !s.SLO.IsMet() || !s.LacksHeadroom()),
 	}
 	return slices.Concat(outcome, b.Price(s).key(), key{{result.ByMargin, b.margin(s)}, latencyTerm(s)})
+}
+
+// doubtTerm prefers the pass that fewer doubts mark, so that one that all strategies share does not affect the order.
+func doubtTerm(passes bool, doubts result.Doubts) term {
+	if !passes {
+		doubts = nil
+	}
+	return term{result.ByDoubt, []float64{float64(len(doubts.With(result.Marks)))}}
 }
 
 // latencyTerm breaks a tie in margin by P99 latency, rounded down to a power of 4 so that noise rarely decides.

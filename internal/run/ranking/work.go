@@ -104,9 +104,7 @@ func isActive(w *result.Workload) bool { return w.Offered+w.Throughput+w.Errors.
 
 // isCutShort reports whether the named job of s is within a limit on its time only without its failed operations.
 func isCutShort(s *result.Strategy, job string) bool {
-	return slices.ContainsFunc(s.SLO.Thresholds, func(t result.Threshold) bool {
-		return t.Omits == result.Omission{Kind: result.UnrepeatedWork, Subject: job}
-	})
+	return s.SLO.Doubts.Has(result.UnrepeatedWork, result.Ref{Kind: result.WorkloadRef, Name: job})
 }
 
 // demand returns the useful work per second that w asks for, so that an overloaded baseline does not lower

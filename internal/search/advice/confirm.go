@@ -96,7 +96,8 @@ func (a *advisor) runPlain(c *Candidate) error {
 func (a *advisor) retest(c *Candidate) error {
 	var runs result.Retest
 	var failure string
-	for _, test := range []func(*Candidate, *result.Retest) (string, error){a.compareRecoveries, a.rerun} {
+	tests := []func(*Candidate, *result.Retest) (string, error){a.compareRecoveries, a.rerun, a.testDoubts}
+	for _, test := range tests {
 		var err error
 		if failure, err = test(c, &runs); lab.CannotRun(err) {
 			c.addCaveat(condition("too large to retest"))
@@ -116,6 +117,34 @@ func (a *advisor) retest(c *Candidate) error {
 	a.confirmed.baseline.Assess(c.Result)
 	return a.search.refute(inSearch, failure)
 }
+
+// testDoubts settles the doubts about c. It describes the failure if one of them hides a miss.
+func (a *advisor) testDoubts(c *Candidate, _ *result.Retest) (failure string, err error) {
+	t, hasDoubts := c.trial.TestingDoubts(&c.Result.SLO)
+	if !hasDoubts {
+		return "", nil
+	}
+	r, err := a.run(t)
+	if err != nil {
+		return "", err
+	}
+	switch slo := &r.Strategies[0].SLO; {
+	case slo.Gaps(result.TimeRoot) != nil:
+		return missesLater, nil
+	case slo.Gaps(result.ChanceRoot) != nil:
+		return missesByChance, nil
+	default:
+		c.Result.SLO.Doubts = slo.Doubts
+		cmp.Or(c.screened, c).Result.SLO.Doubts = slo.Doubts
+		return "", nil
+	}
+}
+
+// The ways in which an option can fail when it is run again.
+const (
+	missesLater    = "misses the SLO in a longer run"
+	missesByChance = "misses the SLO with another seed"
+)
 
 // addCaveat adds what a retest has shown to c, and to its run on the screen, by which the search orders it.
 func (c *Candidate) addCaveat(caveat result.Caveat) {
@@ -145,7 +174,7 @@ func (a *advisor) rerun(c *Candidate, runs *result.Retest) (failure string, err 
 			return "", err
 		}
 		if r.Strategies[0].SLO.Verdict == result.Fail {
-			return "misses the SLO with another seed", nil
+			return missesByChance, nil
 		}
 	}
 	r, err := a.runLonger(fresh, later)
@@ -159,7 +188,7 @@ func (a *advisor) rerun(c *Candidate, runs *result.Retest) (failure string, err 
 	runs.Rerun = &result.Rerun{Seed: r.Seeds[0], Duration: r.Duration, SLO: s.SLO.Without(isLater)}
 	switch verdict := runs.Rerun.SLO.Verdict; {
 	case verdict == result.Fail && !missesAnyway:
-		return "misses the SLO in a longer run", nil
+		return missesLater, nil
 	case verdict == result.Inconclusive && c.Result.SLO.IsMet():
 		c.addCaveat(condition("a longer run is inconclusive"))
 	}

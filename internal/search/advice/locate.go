@@ -3,9 +3,9 @@ package advice
 import (
 	"cmp"
 	"slices"
-	"time"
 
 	"hotslot/internal/rule"
+	"hotslot/internal/run/experiment"
 	"hotslot/internal/run/lab"
 	"hotslot/internal/scenario"
 	"hotslot/internal/scenario/diff"
@@ -43,7 +43,7 @@ func (a *advisor) findProblem(strategies ...string) error {
 		if err != nil {
 			return err
 		}
-		r, err := a.run(t)
+		t, r, err := a.runSettled(t)
 		if err != nil {
 			return err
 		}
@@ -51,7 +51,7 @@ func (a *advisor) findProblem(strategies ...string) error {
 		c.setResult(r)
 		if hasProblem := needsAdvice(c.Result); hasProblem || a.original == nil {
 			a.original, a.result = c, r
-			a.scenario, _ = a.scenario.Extended(time.Duration(r.Duration * float64(time.Second))) // for the options too
+			a.scenario = a.scenario.SettledLike(r) // for the options too
 			if hasProblem {
 				break
 			}
@@ -63,10 +63,29 @@ func (a *advisor) findProblem(strategies ...string) error {
 	load := func(c *Candidate) (*scenario.Settings, error) { return a.load(c, nil) }
 	bench := Workbench{Load: load, Run: a.try, Allows: func(Proposal) bool { return true }}
 	a.search = newSearch(a.original, a.confirmed, bench)
-	if !needsAdvice(s) && (s.Cause() == nil || len(s.SLO.Unfinished) > 0) {
+	if !needsAdvice(s) && (s.Cause() == nil || s.SLO.CannotTell(result.TimeRoot)) {
 		return ErrNoProblem
 	}
 	return nil
+}
+
+// runSettled simulates t and settles its doubts, as "simulate run" does. It returns t with the duration and the seeds
+// of the result.
+func (a *advisor) runSettled(t lab.Trial) (lab.Trial, *result.Result, error) {
+	r, err := a.run(t)
+	if err != nil {
+		return t, nil, err
+	}
+	settling, hasDoubts := t.TestingDoubts(&r.Strategies[0].SLO)
+	if !hasDoubts {
+		return t, r, nil
+	}
+	settling.Settling = experiment.SettleDoubts
+	if r, err = a.run(settling); err != nil {
+		return t, nil, err
+	}
+	t, err = lab.NewTrial(a.scenario.SettledLike(r), scenario.Variant{Base: t.Name})
+	return t, r, err
 }
 
 // Shares of a problem that go away with a suspect; see [objective.relief].
@@ -84,7 +103,7 @@ type removal struct {
 
 // newRemoval measures the outcome of a run without a suspect. It returns nil if the run proves nothing.
 func (o *objective) newRemoval(s result.Suspect, outcome *result.Strategy) *removal {
-	if outcome == nil || o.symptom(outcome) == nil || o.isInconclusive(outcome) {
+	if outcome == nil || o.symptom(outcome) == nil || o.mayHideProblem(outcome) {
 		return nil
 	}
 	s.Value, s.Share = *o.symptom(outcome), o.relief(outcome)

@@ -47,20 +47,17 @@ func (o *objective) refersTo(event string) bool {
 	return o.worst != nil && (o.worst.Quantity.Window.FromEvent == event || o.worst.Quantity.Window.ToEvent == event)
 }
 
-// isInconclusive reports whether s leaves open what the run with the problem has settled. The problem may then merely
+// mayHideProblem reports whether s leaves open what the run with the problem has settled. The problem may then merely
 // have left the measured period: it comes after the end of the run, or in an outage that never ends.
-func (o *objective) isInconclusive(s *result.Strategy) bool {
-	isNew := func(part result.Ref) bool { return !slices.Contains(o.was.SLO.Unfinished, part) }
-	if slices.ContainsFunc(s.SLO.Unfinished, isNew) {
+func (o *objective) mayHideProblem(s *result.Strategy) bool {
+	pending := s.SLO.Gaps(result.TimeRoot)
+	if pending.NotIn(o.was.SLO.Gaps()) != nil {
 		return true
 	}
 	if o.worst == nil {
 		return false
 	}
-	isResyncing := slices.ContainsFunc(s.SLO.Unfinished, func(part result.Ref) bool {
-		return part.Kind == result.NodeRef
-	})
-	if isResyncing && o.worst.Caps(metric.FullResyncs) { // The count can still rise, whatever else is unfinished.
+	if pending.Has(result.Resync) && o.worst.Caps(metric.FullResyncs) { // The count can still rise.
 		return true
 	}
 	now, fault := s.SLO.Find(o.worst.Quantity), s.Accounting.Fault

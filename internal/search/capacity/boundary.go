@@ -71,15 +71,17 @@ func (b *Boundary) limit() *Probe {
 	return cmp.Or(lowest, b.Fail)
 }
 
-// unsettled returns the start of a run on which the boundary depends, or nil if there is none. A cold start
+// unsettled returns the doubt about a start on which the boundary depends, if there is one. A cold start
 // that the scenario asks for is never tried without, so it counts whenever it shows.
-func (b *Boundary) unsettled() *result.Unsettled {
+func (b *Boundary) unsettled() result.Doubts {
 	for _, p := range []*Probe{b.Fail, b.Pass} {
 		if p == nil {
 			continue
 		}
-		if s := p.Deciding().Strategy; s.Unsettled != nil && (s.Unsettled.Intended || s.SLO.DependsOnStart()) {
-			return s.Unsettled
+		s := p.Deciding().Strategy
+		start := s.SLO.Doubts.Where(func(d result.Doubt) bool { return d.Root == result.StartRoot })
+		if start != nil && (s.Unsettled.Intended || start[0].Effect == result.Voids) {
+			return start
 		}
 	}
 	return nil
@@ -117,7 +119,8 @@ func conclude(target result.Target, estimate, b Boundary, err error) *result.Str
 		normal := p.Checks[0]
 		c.Factor[0], c.Rate[0] = result.Number(normal.Load), result.Number(normal.Throughput)
 		c.RequiredValue, c.Footprint = p.Value, normal.Strategy.Footprint()
-		c.Runs, c.Cautions = p.named("at max"), p.Cautions()
+		c.Runs = p.named("at max")
+		c.Doubts = p.Doubts().Without(result.EstimatedIO) // The search tests that estimate itself.
 		c.CPU, c.Memory = normal.CPU, normal.Memory
 		c.Failure = p.Checks[len(p.Checks)-1].Failure
 		price, isComplete := normal.Monthly.Total()
@@ -127,7 +130,8 @@ func conclude(target result.Target, estimate, b Boundary, err error) *result.Str
 			ExcludesTransfer: price > 0 && !isComplete,
 		}
 	}
-	if c.Unsettled = b.unsettled(); c.Unsettled != nil && c.Certainty == result.Confirmed {
+	if start := b.unsettled(); start != nil && c.Certainty == result.Confirmed {
+		c.Doubts = append(start, c.Doubts.Without(result.UnsettledStart)...)
 		c.Certainty = result.StartDependent
 	}
 	isUndecided := b.Pass == nil && b.Fail != nil && !b.Fail.fails() && b.Fail.Deciding().SLO.Distance <= 1

@@ -149,7 +149,7 @@ func (s *Searcher) Check(ctx context.Context, q Query) (result.Checks, error) {
 	var all result.Checks
 	for _, next := range trials {
 		checks, err := s.runSettled(ctx, next)
-		if err == nil && next.Kind() == result.MarginRun && isLikelyMet(&checks[0].SLO) {
+		if err == nil && next.Kind() == result.MarginRun && checks[0].SLO.NeedsSeeds() {
 			// The interval of a few seeds is very wide, and would cost the answer a step for no reason.
 			if more := next.WithMoreSeeds(); more.Operations() <= s.Lab.Budget {
 				checks, err = s.runSettled(ctx, more)
@@ -157,6 +157,11 @@ func (s *Searcher) Check(ctx context.Context, q Query) (result.Checks, error) {
 		}
 		all = append(all, checks...)
 		if err != nil || !all.Passed() {
+			return all, err
+		}
+	}
+	if q.Fidelity == Confirmed {
+		if all[0], err = s.testDoubts(ctx, trials[0], all[0]); err != nil || !all.Passed() {
 			return all, err
 		}
 	}
@@ -170,24 +175,32 @@ func (s *Searcher) Check(ctx context.Context, q Query) (result.Checks, error) {
 	return all, err
 }
 
+// testDoubts returns c, the outcome of t, with its doubts settled as far as the budget allows.
+func (s *Searcher) testDoubts(ctx context.Context, t lab.Trial, c *result.Check) (*result.Check, error) {
+	t, hasDoubts := t.TestingDoubts(&c.SLO)
+	if !hasDoubts {
+		return c, nil
+	}
+	checks, err := s.runSettled(ctx, t)
+	if err != nil {
+		return c, lab.UnlessTooLarge(err)
+	}
+	return checks[0], nil
+}
+
 // runSettled simulates t. If that is too short for a verdict, it repeats t for longer; see [lab.Trial.Lengthened].
 func (s *Searcher) runSettled(ctx context.Context, t lab.Trial) (result.Checks, error) {
 	const repeats = 2 // A run can only show a start that ends within it, so the first estimate may be too short.
 	checks, err := s.runAll(ctx, t)
 	for i := 0; i < repeats && err == nil; i++ {
 		longer, helps := t.Lengthened(checks[0])
-		if !helps || longer.Operations() > s.Lab.Budget {
+		if !helps || checks[0].SLO.HidesMiss() || longer.Operations() > s.Lab.Budget {
 			break
 		}
 		t = longer
 		checks, err = s.runAll(ctx, t)
 	}
 	return checks, err
-}
-
-// isLikelyMet reports whether the means over the seeds meet an SLO, but their confidence intervals do not.
-func isLikelyMet(slo *result.SLO) bool {
-	return slo.Verdict == result.Inconclusive && slo.Distance <= 1 && !slo.DependsOnStart()
 }
 
 // CheckNormal returns the only run of q at the fidelity Normal.

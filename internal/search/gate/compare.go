@@ -108,7 +108,7 @@ func (r *runs) compare(o Options, isProvisional bool) *result.Changes {
 				incomparableMetrics(s.Metrics), questionWarnings(&s, m.was, question),
 				k.worseAllowedMiss(m, s.Question))
 		}
-		s.Warnings = append(loosened(was, is), s.Warnings...)
+		s.Warnings = slices.Concat(loosened(was, is), s.Warnings, newDoubts(m.was, m.is))
 		c.Strategies = append(c.Strategies, s)
 	}
 	hadSeeds, hasSeeds := len(r.own[0].Seeds), len(r.own[1].Seeds)

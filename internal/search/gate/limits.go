@@ -52,9 +52,7 @@ func (k *comparer) misses(was, is limits) (all []result.Miss) {
 		}
 		if t.Verdict != result.Pass && (isInherited || !mayBeChance) {
 			m := result.Miss{Verdict: t.Verdict, Threshold: &t, IsNew: !isInherited, IsSuspected: isSuspected}
-			if t.Verdict == result.Inconclusive && t.AtLeast {
-				m.NeededS = is.outcome.SLO.NeededS
-			}
+			m.Doubts = is.outcome.SLO.Doubts.Where(func(d result.Doubt) bool { return d.Kind == t.VoidedBy })
 			all = append(all, m)
 		}
 	}
@@ -85,16 +83,15 @@ func (k *comparer) worseAllowedMiss(m match, asked result.Asked) []result.Change
 	return nil
 }
 
-// missOfSLO returns a miss that has no threshold: a run that ends too early, or an unconfirmed expect = "miss".
+// missOfSLO returns a miss that has no threshold: a doubt that voids the whole SLO, or an unconfirmed expect = "miss".
 func missOfSLO(was, is *result.Strategy) (m result.Miss, ok bool) {
-	switch {
+	switch gaps := is.SLO.Gaps(result.TimeRoot, result.ChanceRoot); {
 	case is.Expect == result.ExpectMiss && is.Outcome() != result.Pass:
-		return result.Miss{Verdict: is.Outcome(), NeededS: is.SLO.NeededS,
+		return result.Miss{Verdict: is.Outcome(), Doubts: is.SLO.Doubts.With(result.Voids),
 			IsNew: was == nil || was.Outcome() != is.Outcome()}, true
-	case is.Expect == result.ExpectPass && len(is.SLO.Unfinished) > 0:
-		isNew := func(r result.Ref) bool { return was == nil || !slices.Contains(was.SLO.Unfinished, r) }
-		return result.Miss{Verdict: result.Inconclusive, Unfinished: is.SLO.Unfinished, NeededS: is.SLO.NeededS,
-			IsNew: slices.ContainsFunc(is.SLO.Unfinished, isNew)}, true
+	case is.Expect == result.ExpectPass && gaps != nil:
+		isNew := was == nil || gaps.NotIn(was.SLO.Gaps()) != nil
+		return result.Miss{Verdict: result.Inconclusive, Doubts: gaps, IsNew: isNew}, true
 	}
 	return m, false
 }

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"hotslot/internal/run/compare"
+	"hotslot/internal/run/experiment"
 	"hotslot/internal/run/lab"
 	"hotslot/internal/scenario"
 	"hotslot/result"
@@ -72,6 +73,7 @@ func runSeeds(ctx context.Context, l *lab.Lab, scenarios [2]*scenario.Scenario, 
 		for i, s := range scenarios {
 			t := lab.AsWritten(s)
 			t.Seed, t.Seeds = own[i].Seeds[0], max(seeds, len(own[i].Seeds))
+			t.Settling = experiment.KeepDoubts // The verdicts stay those of the versions' own runs.
 			trials = append(trials, t)
 		}
 		results, err := l.Run(ctx, trials...)

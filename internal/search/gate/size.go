@@ -241,6 +241,7 @@ var warningSizes = map[result.ChangeWarningKind]sizing{
 	result.CostUnknown:      {ifZero: "not comparable"},
 	result.RecoveryUnknown:  {ifZero: "not comparable"},
 	result.SettingIgnored:   {ifZero: "has no effect"},
+	result.DoubtAdded:       {ifZero: "not settled"},
 	result.StrategyRemoved:  {ifZero: "removed"},
 	result.AllowedMissWorse: {ifZero: "missed by more"},
 	result.FewerSeeds:       {unit: count("seeds"), twoWay: true},

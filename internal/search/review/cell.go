@@ -59,8 +59,7 @@ func (c *cell) hasMissed() bool {
 		return true
 	}
 	slo := &c.checks.Deciding().SLO
-	cannotDecide := len(slo.Unfinished) > 0 || slo.DependsOnStart() || slo.LacksKeys()
-	return slo.Verdict == result.Fail || !slo.IsMet() && !cannotDecide
+	return !slo.IsMet() && !slo.CannotTell()
 }
 
 // verdict returns the outcome of the runs of c, which must have some.
@@ -124,12 +123,6 @@ func (r *reviewer) query(d design, demand result.Demand, f capacity.Fidelity) ca
 var ErrLacksKeys = errors.New("the plan has more keys than fit in a run, and a sample cannot decide the SLO. " +
 	"Divide the keys, the rates and the primaries by the same number")
 
-// lacksKeys reports whether checks have no verdict because only a sample of the keys fits.
-func lacksKeys(checks result.Checks) bool {
-	slo := &checks.Deciding().SLO
-	return slo.Verdict == result.Inconclusive && slo.LacksKeys()
-}
-
 // measure returns the cell of d under a demand, with runs of at least the given fidelity unless simpler ones have
 // missed. Errors are those of [capacity.Searcher.Check], except that an invalid design gives a cell that has missed.
 func (r *reviewer) measure(ctx context.Context, d design, demand result.Demand, f capacity.Fidelity) (*cell, error) {
@@ -145,7 +138,7 @@ func (r *reviewer) measure(ctx context.Context, d design, demand result.Demand, 
 		checks = nil
 	} else if err != nil {
 		return nil, err
-	} else if lacksKeys(checks) {
+	} else if checks.Deciding().SLO.CannotTell(result.SampleRoot) {
 		return nil, ErrLacksKeys
 	}
 	if c == nil {

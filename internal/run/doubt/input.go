@@ -1,0 +1,150 @@
+package doubt
+
+import (
+	"fmt"
+	"slices"
+
+	"hotslot/internal/metric"
+	"hotslot/internal/rule"
+	"hotslot/internal/scenario"
+	"hotslot/internal/scenario/catalog"
+	"hotslot/internal/scenario/schema"
+	"hotslot/internal/text"
+	"hotslot/result"
+)
+
+// This file has the detectors for the doubts about the input.
+
+func inventedInputs(e *Evidence, _ *Limit) (all []Finding) {
+	for _, name := range e.Invented {
+		all = append(all, Finding{Subject: settingRef(name)})
+	}
+	return all
+}
+
+func eventsInWarmup(e *Evidence, l *Limit) (all []Finding) {
+	s := e.Settings
+	for i := range s.Events {
+		if !s.DisturbsWarmup(&s.Events[i]) {
+			continue
+		}
+		f := Finding{Subject: eventRef(s.Events[i].Name), Detail: s.Warmup.String()}
+		// A warm-up that was lengthened to cover an event asks about the time after it.
+		if l.IsDefault || l.Quantity.HasWindow() || s.Warmup > schema.Default[scenario.Settings]().Warmup {
+			f.Effect = result.Informs
+		}
+		all = append(all, f)
+	}
+	return all
+}
+
+func defaultPool(e *Evidence, _ *Limit) []Finding {
+	// A cycle of the event loop serves every connection that has a request, and each step of a migration waits for one.
+	const piledUp = 1000 // connections; they make a cycle last about 10 ms
+	c := &e.Settings.Client
+	isDefault := c.Library == "" && c.Connections == 0 && !c.Pipelined && e.Settings.Proxy.Pods == 0
+	if !isDefault || e.Outcome.OverloadedSeeds == 0 {
+		return nil
+	}
+	isStalled := false
+	for _, m := range e.Outcome.Migrations {
+		isStalled = isStalled || m.SeedsCompleted == 0 && e.Run.Value(result.QuantityOf(metric.ConnectionsMax)) > piledUp
+	}
+	return append(findIf(isStalled, Finding{Detail: "delay each step of the migration"}),
+		findIf(e.Outcome.Diagnostic(result.Info, rule.MaxClients) != nil, Finding{Detail: "reach maxclients"})...)
+}
+
+func dilutedErrors(e *Evidence, l *Limit) []Finding {
+	if len(e.Settings.Workloads) < 2 || l.IsExceededBy(e.Run.Value(l.Quantity)) {
+		return nil
+	}
+	return e.workloadsWhere(func(w *scenario.Workload) bool {
+		own := l.Quantity
+		own.Selector = map[string]string{"workload": w.Name}
+		return l.IsExceededBy(e.Run.Value(own))
+	})
+}
+
+func unsizedCollections(e *Evidence, _ *Limit) []Finding {
+	return e.eachWorkload(func(_ int, w *scenario.Workload) (all []Finding) {
+		if e.Settings.ApplicationOf(w.Name) != nil { // Its sizes come from its patterns.
+			return nil
+		}
+		for _, c := range e.Settings.UnsizedCommands(w) {
+			all = append(all, Finding{Detail: c.String()})
+		}
+		return all
+	})
+}
+
+func earlierData(e *Evidence, _ *Limit) []Finding {
+	return e.workloadsWhere(func(w *scenario.Workload) bool {
+		return w.Recording != nil && w.Recording.ReadsEarlierData && w.Elements == 0 && w.StoredSize == 0
+	})
+}
+
+// smallerMigrations does not count smaller values alone, because they are a real improvement.
+func smallerMigrations(e *Evidence, _ *Limit) (all []Finding) {
+	if e.Baseline == nil || e.Baseline.SLO.IsMet() {
+		return nil
+	}
+	for _, now := range e.Outcome.Migrations {
+		for _, was := range e.Baseline.Migrations {
+			isSameMove := now.Event == was.Event && now.SlotsPlanned.Mean == was.SlotsPlanned.Mean
+			if !isSameMove || now.Keys.Mean >= was.Keys.Mean || now.Bytes.Mean >= was.Bytes.Mean/2 {
+				continue
+			}
+			moved := "no data"
+			if now.Bytes.Mean > 0 {
+				moved = "only " + text.Bytes.Short(now.Bytes.Mean)
+			}
+			detail := fmt.Sprintf("%s, against %s with %s", moved, text.Bytes.Short(was.Bytes.Mean), e.Baseline.Name)
+			all = append(all, Finding{Subject: eventRef(now.Event), Detail: detail})
+		}
+	}
+	return all
+}
+
+func forkMemory(e *Evidence, _ *Limit) []Finding {
+	t := e.Settings.Node.Hardware
+	if t == nil || e.Settings.TotalMemory() != 0 || !e.Run.ForkExceeds(t.Memory) {
+		return nil
+	}
+	return []Finding{{Subject: settingRef(t.Name)}}
+}
+
+// lacksHeadroomAt reports whether some node would have no headroom at the given share of its speed. Slower
+// nodes do not change a miss, so that counts only if a node has no headroom as it is.
+func (e *Evidence) lacksHeadroomAt(speed float64) bool {
+	cpu := e.Outcome.BusiestNode().Utilization
+	if peak := e.Outcome.Peak; peak != nil {
+		cpu = max(cpu, peak.CPU)
+	}
+	if slices.ContainsFunc(e.Limits, func(l Limit) bool { return l.Verdict == result.Fail }) {
+		speed = 1
+	}
+	return cpu > speed*result.HighUtilization
+}
+
+func estimatedSpeed(e *Evidence, _ *Limit) []Finding {
+	n := &e.Settings.Node
+	if n.Hardware == nil || n.Speed.Basis == catalog.Specified {
+		return nil
+	}
+	low, high := n.Speed.Low/n.Speed.Typical, n.Speed.High/n.Speed.Typical
+	return findIf(e.lacksHeadroomAt(low), Finding{Subject: settingRef(n.Hardware.Name),
+		Detail: fmt.Sprintf("%.0f%% slower to %.0f%% faster", 100*(1-low), 100*(high-1))})
+}
+
+func estimatedIO(e *Evidence, _ *Limit) []Finding {
+	n := &e.Settings.Node
+	if n.Hardware == nil || n.IOSpeedup.Basis == catalog.Specified {
+		return nil
+	}
+	gets := n.IOSpeedup.Gets(n.Costs)
+	return findIf(e.lacksHeadroomAt(gets.Low/gets.Typical), Finding{
+		Detail: fmt.Sprintf("a node is assumed to serve %s small GETs per second, but may serve %s (%s)",
+			text.Compact.Number(gets.Typical), gets.Range(), n.IOSpeedup.Source.URL),
+		Remedy: fmt.Sprint("to change this, set node.costs.io_speedup, which is ", n.IOSpeedup),
+	})
+}

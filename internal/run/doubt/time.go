@@ -1,0 +1,213 @@
+package doubt
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"hotslot/internal/metric"
+	"hotslot/internal/run/collect"
+	"hotslot/internal/scenario"
+	"hotslot/internal/text"
+	"hotslot/result"
+	"hotslot/sim/wire"
+)
+
+// This file has the detectors for the doubts about time.
+
+// end returns the length of a run in seconds, including its warm-up.
+func (e *Evidence) end() float64 { return (e.Settings.Warmup + e.Settings.Duration).Seconds() }
+
+// observed returns how long a run must be to show harm that begins at the given time. Both are in seconds.
+func observed(begins float64) float64 {
+	const period = 10 // as in a run of the default duration
+	return begins + period
+}
+
+// needsToKeepUp reports whether c rules out an overload.
+func needsToKeepUp(c result.Condition) bool { return c.Caps(metric.Overloaded) && c.IsExceededBy(1) }
+
+// isExceededByStall reports whether l is a limit on latency that is shorter than the given stall.
+func (l *Limit) isExceededByStall(stall time.Duration) bool {
+	return l.Quantity.IsLatency() && l.IsExceededBy(float64(stall.Microseconds()))
+}
+
+// findingsOf converts pending work whose names have the given kind.
+func findingsOf(kind result.RefKind, pending []collect.Pending) (all []Finding) {
+	for _, p := range pending {
+		all = append(all, Finding{Subject: result.Ref{Kind: kind, Name: p.Name}, UntilS: p.UntilS, Harm: p.Harm})
+	}
+	return all
+}
+
+func unfinishedEvents(e *Evidence, _ *Limit) []Finding {
+	var recovery float64 // An event may cause an outage, which must be judged too.
+	for _, l := range e.Limits {
+		if l.Caps(metric.RecoveryTime) && text.Finite(float64(l.Low)) {
+			recovery = max(recovery, float64(l.Low)/1e6)
+		}
+	}
+	all := findingsOf(result.EventRef, e.Run.PendingEvents())
+	for i := range all {
+		all[i].UntilS += recovery
+	}
+	return all
+}
+
+func unfinishedWorkloads(e *Evidence, _ *Limit) []Finding {
+	unflushed := e.eachWorkload(func(_ int, w *scenario.Workload) []Finding {
+		until := e.Settings.FlushedBy(w).Seconds()
+		return findIf(until > e.end() && !e.HasFlushed, Finding{UntilS: until})
+	})
+	return append(findingsOf(result.WorkloadRef, e.Run.PendingWorkloads()), unflushed...)
+}
+
+func laterRounds(e *Evidence, _ *Limit) []Finding {
+	all := findingsOf(result.WorkloadRef, e.Run.PendingRounds())
+	for i, f := range all {
+		all[i].Detail = "workload." + f.Subject.Name + ".from"
+	}
+	return all
+}
+
+func rareCommands(e *Evidence, l *Limit) []Finding {
+	isHarmless := func(f Finding) bool { return !l.IsExceededBy(f.Harm.CostUs) }
+	return slices.DeleteFunc(findingsOf(result.CommandRef, e.Run.UnsentCommands()), isHarmless)
+}
+
+func drainingCredit(e *Evidence, l *Limit) []Finding {
+	if l.Quantity.Metric != metric.NICBaselineLoadMax {
+		return nil
+	}
+	isHarmless := func(f Finding) bool { return !l.IsExceededBy(f.Harm.Share) }
+	return slices.DeleteFunc(findingsOf("", e.Run.DrainingCredit()), isHarmless)
+}
+
+func resyncs(e *Evidence, l *Limit) (all []Finding) {
+	const spare = 1.25 // The replica must also catch up with the writes since its snapshot.
+	q := l.Quantity
+	for _, sync := range e.Run.Resyncs() {
+		f := Finding{Subject: nodeRef(sync.Name), Effect: result.Marks}
+		f.UntilS = observed(e.end() + float64(spare*sync.LengthS))
+		switch {
+		case q.Metric == metric.FullResyncs || q.Metric == metric.PartialResyncs:
+			f.Effect, f.Detail = result.Voids, "start over"
+		case needsToKeepUp(l.Condition) && sync.MayOverflow:
+			f.Detail = "overflow the output buffer and start over forever"
+			f.Remedy = "to judge that, limit full_resyncs"
+		case l.Caps(metric.RecoveryTime, metric.ErrorsRate) && sync.IsUp && e.Settings.CoversReplicaReads(q):
+			f.Detail = "make reads fail while the snapshot loads"
+		case q.IsLatency() && l.IsExceededBy(1e6*sync.FillsLinkS):
+			f.Detail = "fill the primary's network link"
+		default:
+			continue
+		}
+		all = append(all, f)
+	}
+	return all
+}
+
+func rareWrites(e *Evidence, l *Limit) []Finding {
+	const enough = 10 // writes to expect in a run that is long enough
+	s := e.Settings
+	return e.eachWorkload(func(i int, w *scenario.Workload) []Finding {
+		stale := s.StaleTime(w)
+		if stale == 0 || !l.Quantity.CountsStaleReadsOf(w.Name) {
+			return nil
+		}
+		find := func(keys string, effect result.DoubtEffect, rate, share float64) []Finding {
+			worst := result.Harm{Share: min(1, share), AgeUs: float64(stale.Microseconds())}
+			bound, isBounded := map[metric.ID]float64{
+				metric.StaleRate: worst.Share, metric.StaleAge: worst.AgeUs, metric.StaleAgeMax: worst.AgeUs,
+			}[l.Quantity.Metric]
+			isRare := rate > 0 && enough/rate > s.Duration.Seconds()
+			return findIf(isRare && (!isBounded || l.IsExceededBy(bound)),
+				Finding{Detail: keys, Effect: effect, UntilS: s.Warmup.Seconds() + enough/rate, Harm: worst})
+		}
+		rate, measured := s.OverwriteRate(w), max(e.Outcome.Cost.StaleRate, e.Outcome.Workloads[i].StaleRate)
+		hotRate, hotShare := e.Run.RareHotWrites(i, enough, stale)
+		return append(find("cached", result.Voids, rate, measured+float64(rate*stale.Seconds())),
+			find("hot", result.Marks, hotRate, hotShare)...)
+	})
+}
+
+func laterExpiry(e *Evidence, l *Limit) []Finding {
+	s := e.Settings
+	if until := s.ExpiredBy().Seconds(); until > e.end() {
+		return []Finding{{Subject: settingRef("origin.fill_time"), UntilS: until}}
+	}
+	return e.eachWorkload(func(_ int, w *scenario.Workload) []Finding {
+		at := s.LaterExpiry(w)
+		if at == 0 || !s.MissesTogether(w) {
+			return nil
+		}
+		feelsMisses := l.Quantity.CountsMisses() || needsToKeepUp(l.Condition) && s.MayOverloadOrigin(w)
+		return findIf(feelsMisses, Finding{Effect: result.Marks, UntilS: observed((at + w.Pace().Mean()).Seconds())})
+	})
+}
+
+func slowExpiry(e *Evidence, l *Limit) []Finding {
+	return e.eachWorkload(func(i int, w *scenario.Workload) []Finding {
+		at := e.Settings.LaterExpiry(w)
+		return findIf(at > 0 && l.isExceededByStall(e.Run.ExpiryStall(i)), Finding{UntilS: observed(at.Seconds())})
+	})
+}
+
+func laterEviction(e *Evidence, _ *Limit) []Finding {
+	n := e.Outcome.FirstToFill()
+	if n == nil || n.MemoryFullS >= metric.Horizon.Seconds() || !e.Settings.CanEvict() || e.Outcome.Cost.Evicted > 0 {
+		return nil
+	}
+	// The hit ratio falls only as the new keys displace the old ones.
+	return []Finding{{Subject: nodeRef(n.ID), UntilS: observed(float64(2 * n.MemoryFullS))}}
+}
+
+func agingReads(e *Evidence, l *Limit) (all []Finding) {
+	if !e.Settings.CoversReplicaReads(l.Quantity) {
+		return nil
+	}
+	for _, name := range e.Run.AgingReplicas() {
+		all = append(all, Finding{Subject: nodeRef(name)})
+	}
+	return all
+}
+
+func largeValues(e *Evidence, l *Limit) []Finding {
+	const calls = 5 // to expect in a run that is long enough; under 1% of those have none
+	return e.eachWorkload(func(i int, _ *scenario.Workload) []Finding {
+		rate := e.Run.UnusedLargeValues(i, l.Condition)
+		return findIf(rate > 0, Finding{UntilS: e.end() + calls/rate})
+	})
+}
+
+func lateRamps(e *Evidence, _ *Limit) []Finding {
+	return e.workloadsWhere(func(w *scenario.Workload) bool {
+		return e.Settings.RampsAtEnd(w) && e.Settings.MayOverloadOrigin(w)
+	})
+}
+
+func staleRoutes(e *Evidence, _ *Limit) []Finding {
+	s := e.Settings
+	return e.eachWorkload(func(i int, w *scenario.Workload) []Finding {
+		sendsToNodes := s.Proxy.Pods == 0 && s.Cluster.HasSlots() && s.PeakRate(w) > 0
+		processes := cmp.Or(w.OwnProcesses(), wire.ProcessRange{Count: s.Client.Processes})
+		return findIf(sendsToNodes && e.Run.HasStaleRoutes(i, processes), Finding{})
+	})
+}
+
+func longerRecordings(e *Evidence, _ *Limit) []Finding {
+	const rounding = 1.01
+	return e.eachWorkload(func(_ int, w *scenario.Workload) []Finding {
+		length := w.ReplayLength().Seconds()
+		return findIf(length > rounding*e.end(), Finding{UntilS: length})
+	})
+}
+
+func lowerBounds(_ *Evidence, l *Limit) []Finding {
+	f := Finding{UntilS: l.UntilS}
+	if l.Caps(metric.EvictedNeeded) {
+		f.Remedy = "add memory, give those keys no TTL under a volatile-* policy, " +
+			"or raise the limit on evicted_keys.needed to their count"
+	}
+	return findIf(l.AtLeast && l.Verdict == result.Inconclusive, f)
+}

@@ -1,0 +1,320 @@
+package experiment
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"slices"
+	"time"
+
+	"hotslot/internal/metric"
+	"hotslot/internal/run/compare"
+	"hotslot/internal/run/ranking"
+	"hotslot/internal/scenario"
+	"hotslot/internal/scenario/threshold"
+	"hotslot/result"
+	"hotslot/sim/cluster"
+)
+
+// This file settles the doubts that mark a verdict, by running on for those about time and by adding seeds for those
+// about chance. Each such test runs only the strategy in doubt, as part of a larger experiment. If it changes the
+// verdict, the other strategies complete that experiment, and it takes the place of the original one.
+
+// Settling says what [Run] does about the doubts that further runs could settle.
+type Settling int
+
+const (
+	// SettleDoubts tests them. If that changes a verdict, the result is that of the longer runs or of the further
+	// seeds, unless the scenario states its own.
+	SettleDoubts Settling = iota
+	// TestDoubts tests them too, but treats the duration and the seeds as stated.
+	TestDoubts
+	// KeepDoubts only reports them.
+	KeepDoubts
+)
+
+// Limits on settling. Work is counted as in [scenario.Settings.Work], so that the results are the same on any machine.
+const (
+	workFactor  = 5   // the budget, as a multiple of the original work
+	leastWork   = 3e6 // the budget if that is more; it takes about ten CPU-seconds
+	mostRepeats = 4   // longer runs of one strategy
+	mostSeeds   = 16
+)
+
+// A settler holds an experiment whose doubts are being settled.
+type settler struct {
+	*experiment
+	outcome *result.Result
+	budget  float64
+}
+
+// settle returns r, the result of e, with as many of its doubts settled as the budget allows. If there is an error,
+// it returns the result so far.
+func (e *experiment) settle(ctx context.Context, r *result.Result) (*result.Result, error) {
+	s := &settler{experiment: e, outcome: r}
+	for _, p := range e.specs {
+		s.budget += float64(workFactor * p.strategy.Settings.Work() * float64(e.scenario.Seeds))
+	}
+	s.budget = max(s.budget, leastWork)
+	err := s.settleAll(ctx, result.ChanceRoot, "seeds", s.addSeeds)
+	if err == nil {
+		err = s.settleAll(ctx, result.TimeRoot, "duration", s.runOn)
+	}
+	ranking.Order(s.outcome)
+	return s.outcome, err
+}
+
+// A test settles the doubts of one root about strategy i. It returns the experiment in which the strategy has another
+// verdict, or nil.
+type test func(ctx context.Context, i int) (*experiment, error)
+
+// settleAll tests each strategy that has a doubt with the given root, the cheapest first. Unless the scenario states
+// the given setting, it then adopts the largest experiment that has changed a verdict and fits in the budget.
+func (s *settler) settleAll(ctx context.Context, root result.Root, setting string, test test) error {
+	var open []int
+	for i := range s.specs {
+		if s.slo(i).Testable(root) != nil {
+			open = append(open, i)
+		}
+	}
+	slices.SortFunc(open, func(i, j int) int {
+		return cmp.Or(cmp.Compare(nextDuration(s.slo(i)), nextDuration(s.slo(j))),
+			cmp.Compare(s.specs[i].strategy.Name, s.specs[j].strategy.Name))
+	})
+	var larger []*experiment
+	for _, i := range open {
+		e, err := test(ctx, i)
+		if err != nil {
+			return err
+		}
+		if e != nil {
+			larger = append(larger, e)
+		}
+	}
+	if s.options.Settling != SettleDoubts || s.scenario.States(setting) {
+		return nil
+	}
+	slices.SortStableFunc(larger, func(a, b *experiment) int {
+		return cmp.Compare(b.scenario.EstimateCPU(), a.scenario.EstimateCPU())
+	})
+	for _, e := range larger {
+		if isAdopted, err := s.adopt(ctx, e, root); isAdopted || err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func (s *settler) slo(i int) *result.SLO { return &s.outcome.Strategies[i].SLO }
+
+// nextDuration returns the shortest duration that should settle one of the doubts about time, or 0 if there is none.
+func nextDuration(slo *result.SLO) time.Duration {
+	var seconds float64
+	for _, d := range slo.Testable(result.TimeRoot) {
+		seconds = min(cmp.Or(seconds, d.Needs.DurationS), d.Needs.DurationS)
+	}
+	return time.Duration(seconds) * time.Second
+}
+
+// runOn repeats the first seed of strategy i for longer, until it misses the SLO or nothing is pending.
+func (s *settler) runOn(ctx context.Context, i int) (*experiment, error) {
+	slo := s.slo(i)
+	for range mostRepeats {
+		d := nextDuration(slo)
+		if d == 0 {
+			break
+		}
+		longer := s.derive(s.scenario.Lasting(d), s.laterLimits(i, d))
+		if isDone, err := s.simulate(ctx, longer, i, 1); !isDone {
+			return nil, err
+		}
+		later, runs := longer.judgeAlone(i, 1)
+		if missed := slices.DeleteFunc(later.With(result.Fail), growsWithTime); len(missed) > 0 {
+			refute(slo, result.TimeRoot, missed[0].Expr, s.extent(d, 0))
+			return longer, nil
+		}
+		for _, t := range longer.laterPeriods {
+			if longer.judge(t, runs).Verdict == result.Fail { // The whole run dilutes the miss, so it would not show it.
+				refute(slo, result.TimeRoot, t.Expr, s.extent(d, 0))
+				return nil, nil
+			}
+		}
+		keepPending(slo, &later, s.extent(d, 0), s.extent(growth*d, 0))
+	}
+	return nil, nil
+}
+
+// growsWithTime reports whether t allows some number of things that a longer run naturally has more of.
+func growsWithTime(t result.Threshold) bool {
+	info := t.Quantity.Metric.Info()
+	return info.Unit == metric.Unitless && info.Span != metric.Interval && t.IsUpperBound() && !t.IsExceededBy(1)
+}
+
+// laterLimits repeats the limits of strategy i for the last periods of a run with duration d, which is where a doubt
+// expects the harm. Each is as long as the original run, so that it dilutes the harm no more.
+func (s *settler) laterLimits(i int, d time.Duration) (all []threshold.Threshold) {
+	const mostPeriods = 16
+	st := &s.specs[i].strategy
+	length, end := st.Settings.Duration, st.Settings.Warmup+d
+	for _, t := range s.scenario.SLOOf(st.Name) {
+		info := t.Quantity.Metric.Info()
+		// The load of a later period may be lower by design.
+		if t.Quantity.HasWindow() || !info.AcceptsWindow() || info.RepeatsRun() || info.Topic == metric.AboutThroughput {
+			continue
+		}
+		for to := end; to > max(st.Settings.Warmup+length, end-mostPeriods*length); to -= length {
+			all = append(all, t.ForPeak(result.Window{From: to - length, To: to}))
+		}
+	}
+	return all
+}
+
+// keepPending updates the doubts about time in slo, given a later run of the tried extent that has not missed. Those
+// that it no longer has go, unless it has no verdict.
+func keepPending(slo, later *result.SLO, tried, next result.Extent) {
+	isUndecided := len(later.With(result.Inconclusive)) > 0 || later.Gaps() != nil
+	for j := range slo.Doubts {
+		d := &slo.Doubts[j]
+		switch {
+		case !d.IsTestable(result.TimeRoot) || d.Needs.DurationS > tried.DurationS:
+		case isUndecided || d.UntilS == 0 && later.Doubts.Has(d.Kind):
+			d.Needs = cmp.Or(later.Needs(), next)
+		case later.Doubts.Has(d.Kind):
+			d.Needs, d.OutlastsS = result.Extent{}, tried.DurationS
+		default:
+			d.Kind = ""
+		}
+	}
+	isNew := func(d result.Doubt) bool { return d.IsTestable(result.TimeRoot) && !slo.Doubts.Has(d.Kind) }
+	slo.Doubts = append(slo.Doubts.Without(""), later.Doubts.Where(isNew)...)
+}
+
+// addSeeds gives strategy i more seeds, until they agree on a verdict.
+func (s *settler) addSeeds(ctx context.Context, i int) (*experiment, error) {
+	more := s.experiment
+	err := compare.AddSeeds(compare.MinSeeds, mostSeeds, func(seeds int) (bool, error) {
+		next := more.withSeeds(seeds)
+		if isDone, err := s.simulate(ctx, next, i, seeds); !isDone {
+			return false, err
+		}
+		more = next
+		provisional := more.withSeeds(seeds)
+		provisional.scenario.AutoSeeds = true // selects the intervals that stay valid while seeds are added
+		slo, _ := provisional.judgeAlone(i, seeds)
+		return slo.Doubts.With(result.Voids).Has(result.WideInterval), nil
+	})
+	if err != nil || more == s.experiment {
+		return nil, err
+	}
+	slo, seeds := s.slo(i), more.scenario.Seeds
+	later, _ := more.judgeAlone(i, seeds)
+	missed := slices.DeleteFunc(later.With(later.Verdict), func(t result.Threshold) bool { return t.FailedSeeds == 0 })
+	switch {
+	case later.Verdict == slo.Verdict:
+		isChance := func(d result.Doubt) bool { return d.Root == result.ChanceRoot }
+		slo.Doubts = append(slices.DeleteFunc(slo.Doubts, isChance), later.Doubts.Where(isChance)...)
+		return nil, nil
+	case slo.IsMet() && len(missed) == 0: // No seed misses, but they are too few to be sure.
+		return nil, nil
+	case slo.IsMet():
+		refute(slo, result.ChanceRoot, missed[0].Expr, s.extent(0, seeds))
+	}
+	return more, nil
+}
+
+// refute voids a pass, because a test of its doubts with the given root has missed a limit.
+func refute(slo *result.SLO, root result.Root, missed string, tried result.Extent) {
+	for j := range slo.Doubts {
+		if d := &slo.Doubts[j]; d.IsTestable(root) && d.Needs.DurationS <= tried.DurationS {
+			d.Effect, d.Missed, d.Needs = result.Voids, missed, tried
+		}
+	}
+	slo.Decide()
+}
+
+// adopt completes the larger experiment e, which tests doubts with the given root, and makes it the current one. It
+// reports false if that exceeds the budget, or if a longer run would dilute the miss of any strategy.
+func (s *settler) adopt(ctx context.Context, e *experiment, root result.Root) (bool, error) {
+	if isDone, err := s.simulate(ctx, e, allStrategies, e.scenario.Seeds); !isDone {
+		return false, err
+	}
+	r := e.result(false)
+	if root == result.TimeRoot {
+		for i := range r.Strategies {
+			now, was := &r.Strategies[i].SLO, s.slo(i)
+			if now.Verdict != result.Fail && now.Verdict != was.Verdict {
+				return false, nil
+			}
+			isSettled := func(d result.Doubt) bool { return d.IsTestable(d.Root) && s.hasSettled(i, d.Kind) }
+			now.Doubts = slices.DeleteFunc(now.Doubts, isSettled)
+		}
+	}
+	s.experiment, s.outcome = e, r
+	return true, nil
+}
+
+// hasSettled reports whether the runs of strategy i raise a doubt of the given kind, which a test has since removed.
+func (s *settler) hasSettled(i int, kind result.DoubtKind) bool {
+	raised, _ := s.judgeAlone(i, s.scenario.Seeds)
+	return raised.Doubts.Has(kind) && !s.slo(i).Doubts.Has(kind)
+}
+
+// allStrategies takes the place of the index of a strategy.
+const allStrategies = -1
+
+// simulate pays for the first seeds of strategy i in e, and runs those that e lacks. It reports false if they exceed
+// the budget, in which case it starts none, or the limits of the simulator.
+func (s *settler) simulate(ctx context.Context, e *experiment, i, seeds int) (isDone bool, err error) {
+	selects := func(strategy, seed int) bool { return (i == allStrategies || strategy == i) && seed < seeds }
+	var work float64
+	for strategy, p := range e.specs {
+		for seed, run := range e.samples[strategy] {
+			if run != nil || !selects(strategy, seed) {
+				continue
+			}
+			if !p.strategy.Settings.CanRun() {
+				return false, nil
+			}
+			work += p.strategy.Settings.Work()
+		}
+	}
+	if work > s.budget {
+		return false, nil
+	}
+	s.budget -= work
+	e.selects = selects
+	err = cmp.Or(e.runAll(ctx, 0), e.overruns.first())
+	if errors.Is(err, cluster.ErrTooLarge) {
+		return false, nil
+	}
+	return err == nil, err
+}
+
+// derive returns an experiment like e for a variant of its scenario, without any runs.
+func (e *experiment) derive(s *scenario.Scenario, laterPeriods []threshold.Threshold) *experiment {
+	derived := newExperiment(s, e.options)
+	derived.options.Progress = nil // The runs that it counts have finished.
+	derived.auto, derived.laterPeriods = e.auto, laterPeriods
+	derived.addSpecs()
+	return derived
+}
+
+// withSeeds returns e with the given number of seeds, and with the runs that it has.
+func (e *experiment) withSeeds(seeds int) *experiment {
+	s := *e.scenario
+	s.Seeds = seeds
+	more := e.derive(&s, nil)
+	more.specs = e.specs
+	for i := range e.samples {
+		copy(more.samples[i], e.samples[i])
+	}
+	return more
+}
+
+// judgeAlone returns the SLO of strategy i in its first seeds, and those runs as [experiment.judge] takes them.
+func (e *experiment) judgeAlone(i, seeds int) (result.SLO, [][]*sample) {
+	runs := make([][]*sample, len(e.specs))
+	runs[i] = e.samples[i][:seeds]
+	outcome := average(e.estimator(), runs[i])
+	return e.judgeSLO(i, &outcome, nil, runs), runs
+}

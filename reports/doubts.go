@@ -1,0 +1,148 @@
+package reports
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"hotslot/internal/text"
+	"hotslot/reports/doc"
+	"hotslot/result"
+)
+
+const doubtLabel = "DOUBT"
+
+// DescribeDoubt returns clauses that say what d is, and how to settle it.
+func DescribeDoubt(d result.Doubt) string {
+	return joinClauses(stateDoubt(d), d.Remedy, suggestExtent(d.Needs))
+}
+
+// stateDoubt says what d is, and what a test of it has shown.
+func stateDoubt(d result.Doubt) string {
+	switch {
+	case d.Missed != "" && d.Needs.Seeds > 0:
+		return d.Message + ": other seeds miss " + d.Missed
+	case d.Missed != "":
+		return d.Message + ": a longer run misses " + d.Missed
+	case d.OutlastsS > 0:
+		return d.Message + ", and that is still so after " + text.Span(d.OutlastsS)
+	}
+	return d.Message
+}
+
+// suggestExtent returns a clause with the flag for x and its cost, or "" if x is zero.
+func suggestExtent(x result.Extent) string {
+	if x == (result.Extent{}) {
+		return ""
+	}
+	msg := fmt.Sprintf("try --duration %.0fs", x.DurationS)
+	if x.Seeds > 0 {
+		msg = fmt.Sprint("try --seeds ", x.Seeds)
+	}
+	if x.CPUS > 0 {
+		msg += " (about " + text.Span(text.Round(max(1, x.CPUS), 1)) + " of CPU time)"
+	}
+	return msg
+}
+
+// joinClauses joins the clauses that are not empty with semicolons.
+func joinClauses(clauses ...string) string {
+	return strings.Join(slices.DeleteFunc(clauses, func(c string) bool { return c == "" }), "; ")
+}
+
+// withVoids continues a statement, which may be empty, with the doubts that void a verdict and with the way out. It
+// does not repeat what the measured values show.
+func withVoids(statement string, doubts result.Doubts) string {
+	var messages, remedies []string
+	slo := result.SLO{Doubts: doubts}
+	needs := slo.Needs()
+	for _, d := range doubts {
+		if !d.Kind.IsInValue() {
+			messages = append(messages, stateDoubt(d))
+		}
+		remedies, needs = append(remedies, d.Remedy), cmp.Or(needs, d.Needs)
+	}
+	if statement != "" && messages != nil {
+		statement += ", because "
+	}
+	return joinClauses(statement+strings.Join(messages, ", and "), joinClauses(remedies...), suggestExtent(needs))
+}
+
+// standingDoubts returns the doubts that bear on a verdict without being the reason for it.
+func standingDoubts(slo *result.SLO) result.Doubts {
+	if slo.Verdict == result.Fail {
+		return slo.Doubts.With(result.Voids, result.Marks, result.Informs)
+	}
+	return slo.Doubts.With(result.Marks, result.Informs)
+}
+
+// DescribeDoubts returns the [DescribeDoubt] of each doubt.
+func DescribeDoubts(doubts result.Doubts) (all []string) {
+	for _, d := range doubts {
+		all = append(all, DescribeDoubt(d))
+	}
+	return all
+}
+
+// addDoubts adds the doubts about a strategy or a plan.
+func (n *messageGroups) addDoubts(name string, doubts result.Doubts) {
+	for _, msg := range DescribeDoubts(doubts) {
+		n.add(name, msg)
+	}
+}
+
+// doubtLines states each of the standing doubts about the rows once. [noteLines] has those that void a verdict.
+func doubtLines(rows []*result.Strategy) []doc.Line {
+	var all messageGroups
+	for _, s := range rows {
+		all.addDoubts(s.Name, standingDoubts(&s.SLO))
+	}
+	for msg, names := range all.strategies {
+		if len(names) == len(rows) && len(rows) > 2 {
+			all.strategies[msg] = []string{"All strategies"}
+		}
+	}
+	return all.lines(doubtLabel)
+}
+
+// PlanDoubts states the doubts about the plans of a review that do not fail.
+func PlanDoubts(plans []result.Plan) []doc.Line {
+	var all messageGroups
+	for _, p := range plans {
+		if p.Verdict != result.Fail {
+			all.addDoubts(p.Name(), p.Doubts())
+		}
+	}
+	return all.lines(doubtLabel)
+}
+
+// doubtClause names the doubts that mark a pass, after a comma. It returns "" if there are none.
+func doubtClause(slo *result.SLO) string {
+	if !slo.IsInDoubt() {
+		return ""
+	}
+	var titles []string
+	for _, d := range slo.Doubts.With(result.Marks) {
+		titles = append(titles, d.Title)
+	}
+	return ", with a doubt about " + text.List(titles)
+}
+
+// Mark returns the symbol for a verdict in a table. A tick is followed by a question mark if a doubt marks it.
+func Mark(v result.Verdict, doubts result.Doubts) string {
+	if v == result.Pass && doubts.With(result.Marks) != nil {
+		return verdictMark(v) + "?"
+	}
+	return verdictMark(v)
+}
+
+// describeKnownDoubts describes the standing doubts about the later version of s, apart from those that are warnings.
+func describeKnownDoubts(s *result.StrategyChanges) []string {
+	if s.After == nil {
+		return nil
+	}
+	return DescribeDoubts(standingDoubts(&s.After.SLO).Where(func(d result.Doubt) bool {
+		return !slices.Contains(s.Warnings, result.ChangeWarning{Kind: result.DoubtAdded, Subject: string(d.Kind)})
+	}))
+}
