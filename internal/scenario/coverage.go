@@ -101,3 +101,19 @@ func (s *Settings) lacksTag(w *Workload) bool {
 	}
 	return s.Cluster.HasSlots() && (!w.HasTag() || slices.ContainsFunc(w.KeyList, isUntagged))
 }
+
+// SustainedKeys returns the lowest share of a range of the keys of w that the writes keep alive in the long run, and
+// the longest mean TTL that they give those keys. The share is 1 if no key expires.
+func (s *Settings) SustainedKeys(w *Workload) (share float64, ttl time.Duration) {
+	share = 1
+	for _, r := range s.KeyRanges() {
+		if !r.has(w) || !slices.ContainsFunc(r.group, user.HasTTL) {
+			continue
+		}
+		share = min(share, 1-s.missingWhenSettled(r.group))
+		for _, u := range r.group {
+			ttl = max(ttl, u.TTL.Mean())
+		}
+	}
+	return share, ttl
+}

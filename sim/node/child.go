@@ -1,6 +1,7 @@
 package node
 
 import (
+	"math"
 	"time"
 
 	"hotslot/sim"
@@ -60,17 +61,26 @@ func (c *childProcess) kill() {
 	}
 }
 
+// forkTime returns the length of a fork for a data set of the given size, and a uniform random number.
+func (c *childProcess) forkTime(bytes int64, draw uint64) time.Duration {
+	env := c.proc.env
+	if env.ForkStall != (sim.Distribution{}) {
+		return env.forkStall.At(draw)
+	}
+	return time.Duration(bytes>>20) * env.forkPerGiB.At(draw) >> 10
+}
+
+// MedianForkTime returns how long a fork would typically block n with the data that it has now.
+func (n *Node) MedianForkTime() time.Duration {
+	return n.child.forkTime(n.db.snapshotBytes(), math.MaxUint64/2)
+}
+
 // fork blocks the main thread while the kernel copies the page tables of a data set of
 // the given size.
 func (c *childProcess) fork(at sim.Time, bytes int64) sim.Time {
-	p, env := c.proc, c.proc.env
+	p := c.proc
 	draw := p.random("node/fsync").Sub(2).At(uint64(c.serial))
-	var d time.Duration
-	if env.ForkStall != (sim.Distribution{}) {
-		d = env.forkStall.At(draw)
-	} else {
-		d = time.Duration(bytes>>20) * env.forkPerGiB.At(draw) >> 10
-	}
+	d := c.forkTime(bytes, draw)
 	c.startedAt = p.spend(at, serverstats.Forks, d)
 	p.usage.Total.Forks++
 	p.usage.Total.LatestFork = d

@@ -22,13 +22,13 @@ import (
 // This file looks for passes that do not hold in a longer run or with other seeds. Of the run under test, it reads
 // the verdict, the duration and whether there is a doubt. Of the reference runs, it reads only values and limits.
 
-// hasDoubt reports whether anything qualifies the verdict on s.
-func hasDoubt(s *result.Strategy) bool { return len(s.Accounting.Cautions) > 0 }
+// hasDoubt reports whether a doubt marks the pass of s. One that only informs does not count.
+func hasDoubt(s *result.Strategy) bool { return s.SLO.IsInDoubt() }
 
 // The options of the run under test, and those of the runs that only measure.
 var (
 	underTest = experiment.Options{Jobs: 1}
-	reference = experiment.Options{Jobs: 1}
+	reference = experiment.Options{Jobs: 1, Settling: experiment.KeepDoubts}
 )
 
 const (

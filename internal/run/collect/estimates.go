@@ -26,6 +26,8 @@ type Resync struct {
 	MayOverflow bool
 	// FillsLinkS is the time for which the primary's snapshots and mean traffic would fill its link.
 	FillsLinkS float64
+	// Fork is the time for which the primary has yet to stop, or 0 if it has forked.
+	Fork time.Duration
 }
 
 // Resyncs returns the replicas that are still resynchronizing when the run ends.
@@ -36,7 +38,7 @@ func (r *Run) Resyncs() (all []Resync) {
 		if primary == nil || !n.AwaitsResync(primary) {
 			continue
 		}
-		sync := Resync{Name: r.cl.NodeName(i), IsUp: n.Up(), FillsLinkS: r.timeOfFullLink(primary)}
+		sync := Resync{Name: r.cl.NodeName(i), IsUp: n.Up(), FillsLinkS: r.timeOfFullLink(primary), Fork: r.pendingFork(primary)}
 		for _, rate := range []int64{c.SnapshotRate, r.cl.Config.Network.NodeBandwidth, c.LoadRate} {
 			if rate > 0 {
 				sync.LengthS += float64(primary.SnapshotBytes()) / float64(rate)
@@ -65,6 +67,35 @@ func (r *Run) timeOfFullLink(primary *node.Node) float64 {
 		return 0
 	}
 	return syncs * float64(primary.SnapshotBytes()) / bandwidth
+}
+
+// PendingFork returns the longest time that a fork would take on a node that gets writes and has not forked.
+func (r *Run) PendingFork() (longest time.Duration) {
+	for i, n := range r.cl.Nodes {
+		if r.nodes.keyedCommands(i, true) > 0 {
+			longest = max(longest, r.pendingFork(n))
+		}
+	}
+	return longest
+}
+
+func (r *Run) pendingFork(n *node.Node) time.Duration {
+	if n.Usage().Total.Forks > 0 {
+		return 0
+	}
+	return n.MedianForkTime()
+}
+
+// FirstToFill returns the node that is the first to reach maxmemory, and when it does, in seconds since the start of
+// the run. That time may be within the run, and is +Inf if no node fills up.
+func (r *Run) FirstToFill() (name string, at float64) {
+	at = never
+	for i, p := range r.projections {
+		if p.fullAt < at {
+			name, at = r.cl.NodeName(i), p.fullAt
+		}
+	}
+	return name, at
 }
 
 // AgingReplicas returns the replicas that serve reads although they have applied no writes for a second or more when

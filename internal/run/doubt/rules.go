@@ -260,7 +260,7 @@ var rules = []Rule{
 	},
 	{
 		Kind: result.Resync, Root: result.TimeRoot, Effect: result.Voids, Title: "an unfinished resync",
-		When: "A resync may start over, reject reads or fill a link. It only marks a pass if the SLO does not " +
+		When: "A resync may start over, reject reads, fork or fill a link. It only marks a pass if the SLO does not " +
 			"count resyncs.",
 		message: "the run ends during the resync of {subjects}, which may {details}",
 		Limits:  anyLimit, reads: eachRun, detect: resyncs,
@@ -285,9 +285,34 @@ var rules = []Rule{
 	},
 	{
 		Kind: "eviction", Root: result.TimeRoot, Effect: result.Marks, Title: "later evictions",
-		When:    "A cache fills up after the run.",
-		message: "{subjects} starts to evict keys after the run ends, which can lower the hit ratio",
-		Limits:  misses, reads: outcome, detect: laterEviction,
+		When:    "A cache fills up in the second half of the run, or later.",
+		message: "{subjects} fills up too late for the run to show how evictions lower the hit ratio",
+		Limits:  misses, reads: eachRun, detect: laterEviction,
+	},
+	{
+		Kind: "prefill", Root: result.TimeRoot, Effect: result.Marks, Title: "prefilled keys that expire",
+		When:    "The writes cannot keep the keys of `prefill` alive, and the run is shorter than their TTL.",
+		message: "the prefilled keys of {subjects} expire faster than the writes replace them",
+		remedy:  "to start with the keys of the long run, remove prefill",
+		Limits:  misses, detect: expiringPrefill,
+	},
+	{
+		Kind: "snapshot", Root: result.TimeRoot, Effect: result.Marks, Title: "the fork for a snapshot",
+		When:    "The run is shorter than the `save` rule, whose forks would exceed a limit.",
+		message: "the run ends before a snapshot, whose fork blocks a node for longer than a limit on latency",
+		Limits:  latency, reads: eachRun, detect: laterSnapshot,
+	},
+	{
+		Kind: "growth", Root: result.TimeRoot, Effect: result.Marks, Title: "growing collections",
+		When:    "A command visits whole collections, which keep growing.",
+		message: "{details} in {subjects} reads collections that are still growing when the run ends",
+		Limits:  latency, reads: eachRun, detect: growingReads,
+	},
+	{
+		Kind: "stale-age", Root: result.TimeRoot, Effect: result.Marks, Title: "the age of cached values",
+		When:    "A cache's TTL exceeds the limit on `stale.age.max`, and the run lasts under four TTLs.",
+		message: "the cache of {subjects} can keep a stale value for {details}, which exceeds the limit on its age",
+		Limits:  staleness, detect: staleAge,
 	},
 	{
 		Kind: "aging-reads", Root: result.TimeRoot, Effect: result.Marks, Title: "reads that keep getting older",

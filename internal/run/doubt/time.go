@@ -99,6 +99,8 @@ func resyncs(e *Evidence, l *Limit) (all []Finding) {
 			f.Detail = "make reads fail while the snapshot loads"
 		case q.IsLatency() && l.IsExceededBy(1e6*sync.FillsLinkS):
 			f.Detail = "fill the primary's network link"
+		case l.showsStall(sync.Fork, e.Settings.Duration.Seconds()):
+			f.Detail = "block the primary while it forks"
 		default:
 			continue
 		}
@@ -154,12 +156,57 @@ func slowExpiry(e *Evidence, l *Limit) []Finding {
 }
 
 func laterEviction(e *Evidence, _ *Limit) []Finding {
-	n := e.Outcome.FirstToFill()
-	if n == nil || n.MemoryFullS >= metric.Horizon.Seconds() || !e.Settings.CanEvict() || e.Outcome.Cost.Evicted > 0 {
+	name, fullAt := e.Run.FirstToFill()
+	turnedOver := float64(2 * fullAt) // The hit ratio falls only as the new keys displace the old ones.
+	return findIf(e.Settings.CanEvict() && turnedOver > e.end() && fullAt < metric.Horizon.Seconds(),
+		Finding{Subject: nodeRef(name), UntilS: observed(turnedOver)})
+}
+
+func expiringPrefill(e *Evidence, l *Limit) []Finding {
+	return e.eachWorkload(func(_ int, w *scenario.Workload) []Finding {
+		if w.Prefill == nil || e.Settings.Origin.Enabled() { // With an origin, a second run starts without it.
+			return nil
+		}
+		alive, ttl := e.Settings.SustainedKeys(w)
+		mayMiss := l.Quantity.Metric != metric.HitRate || l.IsExceededBy(alive)
+		until := observed(ttl.Seconds())
+		return findIf(alive < *w.Prefill && mayMiss && until > e.end(), Finding{UntilS: until})
+	})
+}
+
+// showsStall reports whether l is exceeded if each node stalls once in a period of the given seconds.
+func (l *Limit) showsStall(stall time.Duration, period float64) bool {
+	return l.isExceededByStall(stall) && stall.Seconds()/period > 1-l.Quantity.Metric.Info().Quantile
+}
+
+func laterSnapshot(e *Evidence, l *Limit) []Finding {
+	interval := e.Settings.Node.SaveInterval().Seconds()
+	isPending := interval > e.Settings.Duration.Seconds() && l.showsStall(e.Run.PendingFork(), interval)
+	return findIf(isPending, Finding{UntilS: observed(e.Settings.Warmup.Seconds() + interval)})
+}
+
+func growingReads(e *Evidence, l *Limit) []Finding {
+	key, _, grows := e.Run.GrowingCollection()
+	if !grows || l.IsDefault { // It takes hours of growth to reach the default limit.
 		return nil
 	}
-	// The hit ratio falls only as the new keys displace the old ones.
-	return []Finding{{Subject: nodeRef(n.ID), UntilS: observed(float64(2 * n.MemoryFullS))}}
+	return e.eachWorkload(func(i int, w *scenario.Workload) (all []Finding) {
+		for _, c := range w.Executed() {
+			readsIt := c.Complexity() == wire.Linear && !c.Writes() && e.Run.Workloads()[i].IDs.Has(key)
+			all = append(all, findIf(readsIt, Finding{Detail: c.String()})...)
+		}
+		return all
+	})
+}
+
+func staleAge(e *Evidence, l *Limit) []Finding {
+	const lifetimes = 4
+	return e.eachWorkload(func(_ int, w *scenario.Workload) []Finding {
+		stale := e.Settings.StaleTime(w).Seconds()
+		isLimited := l.Quantity.Metric == metric.StaleAgeMax && l.Quantity.CountsStaleReadsOf(w.Name)
+		mayExceed := isLimited && l.IsExceededBy(1e6*stale) && e.Settings.OverwriteRate(w) > 0
+		return findIf(mayExceed && lifetimes*stale > e.end(), Finding{Detail: text.Span(stale), UntilS: lifetimes * stale})
+	})
 }
 
 func agingReads(e *Evidence, l *Limit) (all []Finding) {
