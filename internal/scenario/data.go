@@ -238,12 +238,9 @@ func (s *Settings) keySet(group []user) cluster.KeySet {
 		set.IsSequential = set.IsSequential || writes && (isJob || w.Popularity.Kind == "sequential")
 		set.HasWeightedTags = set.HasWeightedTags || len(w.TagWeights) > 0
 	}
-	set.Grows = owner.Resizes() || slices.ContainsFunc(group, user.GrowsStrings)
+	set.Grows = owner.Resizes()
 	if r := owner.Recording; r != nil {
 		set.Grows = *cmp.Or(owner.Grows, new(set.Grows || r.HasEndlessKey()))
-	}
-	if set.Grows {
-		set.MaxBytes, set.AddedBytes = s.maxCollectionBytes(group), s.addedBytes(group)
 	}
 	isCached := s.isLoadedFromOrigin(owner)
 	switch {
@@ -252,6 +249,10 @@ func (s *Settings) keySet(group []user) cluster.KeySet {
 		set.Settles = s.Origin.Warm == nil && s.Origin.FillTime == 0
 	default:
 		set.Settles = set.Expires && !hasSize && !hasUnknownWrites
+	}
+	set.Grows = set.Grows || slices.ContainsFunc(group, user.GrowsStrings) // Unlike collections, they still settle.
+	if set.Grows {
+		set.MaxBytes, set.AddedBytes = s.maxCollectionBytes(group), s.addedBytes(group)
 	}
 	set.Expires = set.Expires || isCached && !s.Origin.TTL.IsZero()
 	if set.Settles && !hasSize {

@@ -84,7 +84,7 @@ func (o *Outlook) bytesOf(s *setOutlook, seconds, growth float64) (bytes float64
 			grown += other.grown
 		}
 		rate := max(s.added, growth*s.grown/max(1, grown))
-		bytes = min(s.limit, s.today+float64(rate*max(0, seconds-o.end)))
+		bytes = max(bytes, min(s.limit, s.today+float64(rate*max(0, seconds-o.end))))
 	}
 	return max(s.today, bytes)
 }
@@ -169,7 +169,7 @@ func (c *Config) cachedBytes(key wire.Key) int64 {
 // needsRates reports whether the writes decide how many keys of set exist, or how many of them can be evicted.
 func (c *Config) needsRates(set *KeySet) bool {
 	evictsVolatile := strings.HasPrefix(c.Node.MaxmemoryPolicy, "volatile-")
-	return !set.Grows && (set.Stated < 1 || set.Expires && evictsVolatile)
+	return (set.Settles || !set.Grows) && (set.Stated < 1 || set.Expires && evictsVolatile)
 }
 
 // keptShare returns the share of the keys of set that the policy cannot evict. The turnover may be nil.
@@ -239,6 +239,11 @@ func (cl *Cluster) projectSet(set *KeySet, turnover *cache.Turnover, owners []in
 		}
 	}
 	kept := cl.Config.keptShare(set, turnover)
+	alive := set.Weight() // real keys that exist in the long run, for each simulated one
+	if turnover != nil {
+		_, all, _ := turnover.Alive(&set.KeyRange)
+		alive = all / float64(set.End-set.First)
+	}
 	for node, t := range byNode {
 		s := setOutlook{today: max(t.live, set.Stated*set.Weight()*t.all), kept: kept, limit: math.Inf(1)}
 		s.classes = slices.DeleteFunc(t.classes, func(c classOutlook) bool { return c.all == 0 })
@@ -249,7 +254,7 @@ func (cl *Cluster) projectSet(set *KeySet, turnover *cache.Turnover, owners []in
 			s.neededKeys, s.keyBytes = t.keys*set.Weight(), max(1, t.all/t.keys)
 		}
 		if set.MaxBytes > 0 {
-			s.limit = set.MaxBytes * set.Weight() * t.keys
+			s.limit = set.MaxBytes * alive * t.keys
 		}
 		o := &cl.Outlooks[node]
 		o.overhead -= t.held

@@ -149,3 +149,26 @@ func TestSamplesShareTheirMemory(t *testing.T) {
 		})
 	}
 }
+
+// SETEX keeps 1 - exp(-0.99) of the keys alive, and APPEND creates few others.
+func TestAppendedKeysStillExpire(t *testing.T) {
+	t.Parallel()
+	all := []string{`count = COUNT, rate = "2k/s"`,
+		`count = COUNT, rate = "100/s", mix = { setex = 0.99, append = 0.01 }, ttl = "100s"`}
+	sharingCase{"", all, "hit_rate", 0.63}.check(t, 10_000)
+
+	// About 2% of these keys exist, or 25 MB.
+	wantAssertionsPass(t, parse(t, `seeds = 1
+duration = "2s"
+cluster.primaries = 1
+node.maxmemory = "100MB"
+assertions."*" = ["memory.needed > 15%", "memory.needed < 40%"]
+[workload.w]
+kind = "keys"
+keys = "k:%d"
+count = 100_000
+rate = "100/s"
+mix = { setex = 0.99, append = 0.01 }
+ttl = "10s"
+value_size = "10kB"`))
+}
