@@ -56,8 +56,8 @@ func indexNames(specs []*Spec) nameIndex {
 	return x
 }
 
-// hasLiterals reports whether the settings of s name its keys one by one.
-func (s *Spec) hasLiterals() bool { return s.Recording == nil && s.literalNames() != nil }
+// HasLiterals reports whether the settings of s name its keys one by one.
+func (s *Spec) HasLiterals() bool { return s.Recording == nil && s.literalNames() != nil }
 
 // numbers returns how many key numbers s has, whether or not they are sampled.
 func (s *Spec) numbers() int {
@@ -72,7 +72,7 @@ func columnsOf(specs []*Spec) (columns []*column) {
 	var order []identity
 	members := map[identity][]member{}
 	for i, s := range specs {
-		if s.hasLiterals() {
+		if s.HasLiterals() {
 			continue
 		}
 		tags, seen := fmt.Sprint(s.Tags, s.TagNames), map[string]int{}
@@ -105,7 +105,7 @@ func columnsOf(specs []*Spec) (columns []*column) {
 func literalsOf(specs []*Spec) (all []literal) {
 	indexes := map[identity]int{}
 	for i, s := range specs {
-		if !s.hasLiterals() {
+		if !s.HasLiterals() {
 			continue
 		}
 		fields, layout := max(1, len(s.Fields)), s.layout()

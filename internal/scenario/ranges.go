@@ -71,17 +71,20 @@ func (s *Settings) specs() (all []*workloads.Spec) {
 }
 
 // owner returns the user that decides the size of the keys of group at the start. Of those that state a size, it is
-// the one with the most elements, and then with the largest values.
+// the one with the most elements, and then with the largest values. Between a named key and the pattern that has it,
+// only the bytes count.
 func (s *Settings) owner(group []user) user {
 	return slices.MaxFunc(group, func(a, b user) int {
+		byBytes := cmp.Compare(s.bytesPerKey(a.Workload), s.bytesPerKey(b.Workload))
 		switch {
-		case a.StatesSize == b.StatesSize:
-			return cmp.Or(cmp.Compare(a.Elements, b.Elements),
-				cmp.Compare(s.bytesPerKey(a.Workload), s.bytesPerKey(b.Workload)))
-		case a.StatesSize:
+		case a.StatesSize && !b.StatesSize:
 			return 1
+		case b.StatesSize && !a.StatesSize:
+			return -1
+		case a.HasLiterals() != b.HasLiterals():
+			return byBytes
 		}
-		return -1
+		return cmp.Or(cmp.Compare(a.Elements, b.Elements), byBytes)
 	})
 }
 

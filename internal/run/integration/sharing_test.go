@@ -172,3 +172,12 @@ mix = { setex = 0.99, append = 0.01 }
 ttl = "10s"
 value_size = "10kB"`))
 }
+
+func TestNamedKeyKeepsItsLargerSize(t *testing.T) {
+	t.Parallel()
+	const pattern = `count = COUNT, type = "hash", elements = 100, value_size = "20B", rate = "1/s", mix = { hget = 1 }`
+	for _, size := range []string{`value_size = "500kB"`, `elements = 50, value_size = "10kB"`} {
+		named := `keys = "k:1", rate = "100/s", mix = { hgetall = 1 }, ` + size
+		sharingCase{"", []string{pattern, named}, "bytes_per_op", 500e3}.check(t, 1000)
+	}
+}
