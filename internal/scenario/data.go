@@ -248,7 +248,7 @@ func (s *Settings) keySet(group []user) cluster.KeySet {
 	case isCached:
 		set.Settles = s.Origin.Warm == nil && s.Origin.FillTime == 0
 	default:
-		set.Settles = set.Expires && !hasSize && !hasUnknownWrites
+		set.Settles = set.Expires && !hasSize && !hasUnknownWrites && namedReader(group) < 0
 	}
 	set.Grows = set.Grows || slices.ContainsFunc(group, user.GrowsStrings) // Unlike collections, they still settle.
 	if set.Grows {

@@ -15,6 +15,7 @@ type KeyRange struct {
 	// Contents is that workload, with the type, the growth and the prefill that the other users give the keys.
 	Contents *Workload
 	// Expirer is the index of the workload with the longest TTL, which the keys start with. It may have none.
+	// A [namedReader] takes precedence.
 	Expirer int
 
 	group []user
@@ -37,10 +38,22 @@ func (s *Settings) KeyRanges() (all []KeyRange) {
 				r.Expirer = index
 			}
 		}
+		if i := namedReader(r.group); i >= 0 {
+			r.Expirer = keys.Users[i].Index
+		}
 		r.Owner, r.Contents = keys.Users[slices.Index(r.group, s.owner(r.group))].Index, s.contents(r.group)
 		all = append(all, r)
 	}
 	return all
+}
+
+// namedReader returns the index of a user that reads the keys of group by name, which implies that they exist whatever
+// the TTL of a pattern that has them. It returns -1 if there is none, or if a user that names them has a TTL.
+func namedReader(group []user) int {
+	if slices.ContainsFunc(group, func(w user) bool { return w.HasLiterals() && w.HasTTL() }) {
+		return -1
+	}
+	return slices.IndexFunc(group, func(w user) bool { return w.HasLiterals() && w.ReadShare() > 0 })
 }
 
 // Weight returns the number of keys that each simulated key of r stands for.

@@ -181,3 +181,9 @@ func TestNamedKeyKeepsItsLargerSize(t *testing.T) {
 		sharingCase{"", []string{pattern, named}, "bytes_per_op", 500e3}.check(t, 1000)
 	}
 }
+
+func TestNamedKeyExistsAmongKeysThatExpire(t *testing.T) {
+	t.Parallel()
+	all := []string{`keys = "k:47", rate = "1k/s"`, `count = COUNT, rate = "10/s", mix = { setex = 1 }, ttl = "2s"`}
+	sharingCase{"", all, "hit_rate", 1}.check(t, 10_000)
+}
