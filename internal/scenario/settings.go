@@ -106,7 +106,7 @@ type Workload struct {
 	ReadFrom client.ReadFrom `toml:"read_from" takes:"client" choices:"primary, replica, any, nearest, nearest-replica, az-affinity, az-affinity-replicas-and-primary" about:"overrides client.read_from for this workload"`
 	Cache    *cache.Config   `toml:"cache" about:"a local cache for this workload only, such as { entries = 500, ttl = \"100ms\" }; replaces all of client.cache"`
 
-	Split      client.Split `toml:"split" choices:"none, per-slot, per-slot-sequential, per-node" about:"overrides client.split; a script, a transaction or a command such as SINTER is split only if set, and never in a replay"`
+	Split      client.Split `toml:"split" choices:"none, per-slot, per-slot-sequential, per-node" about:"overrides client.split; a script, a transaction or a command such as SINTER is split only if set"`
 	ChunkSize  *int         `toml:"chunk_size" range:"0 to 4096" about:"overrides client.chunk_size for this workload"`
 	ChunkFirst *bool        `toml:"chunk_first" advanced:"true" about:"overrides client.chunk_first for this workload"`
 	ThenExpire bool         `toml:"then_expire" about:"follow each MSET with an EXPIRE for every key"`

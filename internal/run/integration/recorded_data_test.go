@@ -1,0 +1,59 @@
+package integration
+
+import (
+	"fmt"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"hotslot/internal/scenario"
+)
+
+// A recordedCase repeats some commands 300 times in 3 s. In them, # is the round and $ is a value of 1 kB.
+type recordedCase struct {
+	commands string // separated by semicolons
+	settings string // of the workload, likewise
+	want     string // an assertion
+}
+
+func (c recordedCase) scenario(t *testing.T) *scenario.Scenario {
+	t.Helper()
+	var lines strings.Builder
+	for i := range 300 {
+		fill := strings.NewReplacer("#", fmt.Sprint(i), "$", strings.Repeat("x", 1000), " ", `" "`)
+		for command := range strings.SplitSeq(c.commands, "; ") {
+			fmt.Fprintf(&lines, "%.2f [0 10.0.0.1:5000] \"%s\"\n", float64(i)/100, fill.Replace(command))
+		}
+	}
+	folder := t.TempDir()
+	if err := os.WriteFile(filepath.Join(folder, "monitor.txt"), []byte(lines.String()), 0o666); err != nil {
+		t.Fatal(err)
+	}
+	text := `seeds = 1; duration = "2s"; node.maxmemory = "1GB"; `
+	if c.want != "" {
+		text += fmt.Sprintf(`assertions."*" = [%q]; `, c.want)
+	}
+	text += `[workload.w]; kind = "recorded"; file = "monitor.txt"; ` + c.settings
+	text = strings.ReplaceAll(text, "; ", "\n")
+	s, err := scenario.Parse(filepath.Join(folder, "a.toml"), []byte(text), scenario.Options{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	return s
+}
+
+func checkRecorded(t *testing.T, cases []recordedCase) {
+	t.Parallel()
+	for _, c := range cases {
+		t.Run(c.commands+" "+c.settings, func(t *testing.T) { wantAssertionsPass(t, c.scenario(t)) })
+	}
+}
+
+func TestReplayHeedsItsOwnSplit(t *testing.T) {
+	checkRecorded(t, []recordedCase{
+		{"SINTER a b", `split = "per-slot"`, "errors.rate == 0"},
+		{"SINTER a b", `split = "none"`, "errors.rate > 99%"},
+		{"SINTER a b", `[client]; split = "per-slot"`, "errors.rate > 99%"},
+	})
+}
