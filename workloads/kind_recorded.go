@@ -57,18 +57,15 @@ func (recordedKind) prepare(w *Workload, primaries int, cache *Cache) (err error
 
 // assumptions returns what s says about the data from before its recording.
 func (s *Spec) assumptions() recording.Assumptions {
-	a := recording.Assumptions{ValueBytes: uint32(s.ValueSize), Elements: uint32(s.Elements), Grows: s.Grows}
-	if s.StoredSize > 0 && s.Elements == 0 && s.Grows == nil {
-		a.Grows = new(false)
-	}
-	return a
+	return recording.Assumptions{ValueBytes: uint32(s.ValueSize), StoredBytes: uint32(s.StoredSize),
+		Elements: uint32(s.Elements), IsStated: s.StatesSize, Grows: s.Grows}
 }
 
 // Recorded returns what a key of a recording holds at the start of a run.
 func (w *Workload) Recorded(key int) recording.Contents {
 	c := w.recorded(key)
 	c.Type = cmp.Or(c.Type, w.spec.Type)
-	if c.Type != "string" || !w.spec.Recording.HasSize(key) {
+	if !c.Resizes && (c.Type != "string" || !w.spec.Recording.HasSize(key)) {
 		c.Bytes = max(c.Bytes, uint32(w.spec.StoredSize))
 	}
 	return c
@@ -146,7 +143,7 @@ func (r *replay) Op(n uint64, op *wire.Op) {
 	r.initOp(op, n, r.Command.Command, len(r.Player.Keys))
 	op.ValueBytes, op.Count, op.TTL = r.ValueBytes, r.Count, r.TTL
 	op.Length, op.WithScores = r.Length, r.WithScores
-	if op.Command.ReadsAll() {
+	if op.Command.ReadsAll() || op.Command.ReturnsValues() && op.Count == wire.All && r.spec.StoredSize > 0 {
 		op.ValueBytes = max(r.ValueBytes, r.collectionBytes)
 	} else if op.Command.ReturnsValues() && (op.Command.ValueType() != "hash" || !r.IsSized) {
 		op.ValueBytes = r.spec.payload(op.Command, op.Count, r.ValueBytes)

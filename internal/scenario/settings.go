@@ -92,7 +92,6 @@ type Workload struct {
 
 	IsAdded    bool       // a strategy defines the workload, which the shared settings do not have
 	IsUnpaired bool       // the other version in a comparison does not have the workload
-	StatesSize bool       // its table or its preset gives the size of its values
 	Distortion Distortion // of its sample, which remains because all of its keys do not fit in a run
 	// Follows names the workload from which this one has its shards or copies, if it states none itself.
 	Follows string
@@ -140,6 +139,7 @@ func (w *Workload) PrefillRatio() float64 {
 	switch {
 	case w.Prefill != nil:
 		return *w.Prefill
+	case w.Kind == workloads.KindRecorded && w.StatesSize: // The recording decides for each key.
 	case w.Resizes() && w.Elements == 0:
 		return 0
 	}

@@ -205,7 +205,7 @@ func (b *binder) checkValues(t *value, w *Workload) {
 	b.failIf(float64(w.Elements)*float64(w.ValueSize) > maxCollectionBytes, t.at("elements"),
 		"%d elements of %d bytes exceed the limit of 4 GiB. Note that value_size is per element",
 		w.Elements, w.ValueSize)
-	b.failIf(w.PrefillRatio() > 0 && w.Resizes() && w.Elements == 0, t.at("prefill"),
+	b.failIf(w.Prefill != nil && *w.Prefill > 0 && w.Resizes() && w.Elements == 0, t.at("prefill"),
 		"an empty %s cannot be prefilled. Set elements = 1000, for example", w.Type)
 	mayGrow := w.collectionType() != "" || w.Kind == workloads.KindRecorded || w.runs(wire.Command.Appends)
 	b.failIf(t.has("grows") && !mayGrow, t.at("grows"),

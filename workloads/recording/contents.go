@@ -12,8 +12,10 @@ import (
 
 // Assumptions holds what a scenario says about the data from before a recording.
 type Assumptions struct {
-	ValueBytes uint32 // size of a value or an element that the recording does not show
-	Elements   uint32 // initial length of every collection, or 0 to infer it
+	ValueBytes  uint32 // size of a value or an element that the recording does not show
+	Elements    uint32 // initial length of every collection, or 0 to infer it
+	StoredBytes uint32 // initial size of every key that changes its size, or 0 to infer it
+	IsStated    bool   // the sizes are not just defaults
 	// Grows is true if every member that a write names is new, false if no key changes its size, and nil if the
 	// recording decides.
 	Grows *bool
@@ -35,17 +37,19 @@ type Contents struct {
 type usage struct {
 	size     uint32       // of the first known value or element, or unknownSize
 	existing uint32       // elements that reads have asked for before the first write; 1 for a string
+	asked    uint32       // likewise, but until the key is replaced
 	typedBy  wire.Command // the first command that needs a type, if isTyped
 
-	isUsed    bool
-	isResult  bool // its first command stores a result or another key in it
-	isTyped   bool
-	isWritten bool // a command has created or deleted it
-	grows     bool
-	appends   bool // some command makes it longer, whatever it holds
-	shrinks   bool
-	isBounded bool // it is trimmed, replaced, deleted or given a TTL
-	isSized   bool // the file states the size of a reply
+	isUsed     bool
+	isResult   bool // its first command stores a result or another key in it
+	isTyped    bool
+	isWritten  bool // a command has created or deleted it
+	isReplaced bool // a command has discarded what it held before the recording
+	grows      bool
+	appends    bool // some command makes it longer, whatever it holds
+	shrinks    bool
+	isBounded  bool // it is trimmed, replaced, deleted or given a TTL
+	isSized    bool // the file states the size of a reply
 }
 
 // observe adds e, which has the given keys, to their usage.
@@ -66,7 +70,7 @@ func (r *Recording) observe(e *entry, keys []int) {
 			to.size = from.size
 		}
 		to.grows = to.grows || from.grows
-		to.isWritten, to.isBounded = true, true
+		to.isWritten, to.isReplaced, to.isBounded = true, true, true
 		from.isBounded = from.isBounded || c.Renames()
 		return
 	}
@@ -79,19 +83,29 @@ func (r *Recording) observe(e *entry, keys []int) {
 			u.size = e.storedSize()
 		}
 		isTarget := c.Creates() && (i > 0 || !c.Moves())
-		if !u.isWritten && !isTarget && (c.ReturnsValues() || c.Moves()) {
+		isRead := !isTarget && (c.ReturnsValues() || c.Moves() || inspects(c))
+		if isRead && !u.isReplaced {
+			u.asked = max(u.asked, e.elements())
+		}
+		if isRead && !u.isWritten {
 			u.existing = max(u.existing, e.elements())
 		} else if !u.isWritten && u.existing > 0 && c.Adds() { // An application reads as much as it writes.
 			u.existing = max(u.existing, e.elements())
 		}
 		r.ReadsEarlierData = r.ReadsEarlierData || e.value == unknownSize && (c.ReadsAll() || u.grows && !c.Writes())
 		u.isWritten = u.isWritten || isTarget || c.Deletes()
+		u.isReplaced = u.isReplaced || c.Deletes() || c.Overwrites()
 		u.grows = u.grows || c.MayLengthen()
 		u.appends = u.appends || c.Appends() || c.Adds() && isSequence(c.ValueType())
 		u.shrinks = u.shrinks || c.Shrinks()
 		u.isBounded = u.isBounded || c.Deletes() || c.Overwrites() || c.Trims() && e.count > 0 || e.ttl > 0
 		u.isSized = u.isSized || c.Syntax().Value == wire.ValueStored && e.value != unknownSize
 	}
+}
+
+// inspects reports whether c only reads, and looks into the value of its key, unlike TTL or EXISTS.
+func inspects(c wire.Command) bool {
+	return !c.Writes() && c.ValueType() != "" && c.ValueType() != "any"
 }
 
 // transfers reports whether c gives the second of its keys the value of the first.
@@ -121,17 +135,26 @@ func (u *usage) initial(a *Assumptions) Contents {
 	if c.Bytes == unknownSize {
 		c.Bytes = a.ValueBytes
 	}
+	existing, stated := u.existing, max(c.Bytes, a.ValueBytes)
+	if c.Resizes && a.IsStated { // The size describes what reads find, even if a write happens to come first.
+		existing, c.Bytes = max(existing, u.asked), stated
+	}
 	switch {
 	case c.Type == "string":
-		if c.Resizes && u.existing == 0 {
+		if c.Resizes && existing == 0 {
 			c.Bytes = 0
 		}
 	case u.isSized:
 		c.Elements = a.Elements
 	case a.Elements > 0:
-		c.Elements, c.Bytes = a.Elements, product(a.Elements, max(c.Bytes, a.ValueBytes))
+		c.Elements, c.Bytes = a.Elements, product(a.Elements, stated)
+	case c.Resizes && a.StoredBytes > 0:
+		c.Elements = max(1, a.StoredBytes/max(1, stated))
 	case c.Resizes:
-		c.Elements, c.Bytes = u.existing, product(u.existing, c.Bytes)
+		c.Elements, c.Bytes = existing, product(existing, c.Bytes)
+	}
+	if c.Resizes {
+		c.Bytes = max(c.Bytes, a.StoredBytes)
 	}
 	return c
 }

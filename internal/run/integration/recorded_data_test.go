@@ -57,3 +57,19 @@ func TestReplayHeedsItsOwnSplit(t *testing.T) {
 		{"SINTER a b", `[client]; split = "per-slot"`, "errors.rate > 99%"},
 	})
 }
+
+func TestReplayStartsWithTheStatedSize(t *testing.T) {
+	checkRecorded(t, []recordedCase{
+		{"RPUSH l $", `stored_size = "10kB"`, "memory.time_to_full < 4h"}, // 1 GB at 100 kB/s
+		{"APPEND s $", `stored_size = "10kB"`, "memory.time_to_full < 4h"},
+		{"RPUSH l $", `stored_size = "10kB"; type = "list"`, "memory.time_to_full < 4h"},
+		// Every other command returns 500 kB.
+		{"RPUSH l x; LRANGE l 0 -1", `stored_size = "500kB"; type = "list"`, "bytes_per_op > 240kB"},
+		{"ZADD z 0 $; ZREVRANGE z 0 499", `value_size = "1kB"`, "bytes_per_op > 240kB"},
+		{"ZADD z 0 $; ZREVRANGE z 0 499", `elements = 500`, "bytes_per_op > 240kB"},
+		{"HINCRBY h n 1; HGETALL h", `value_size = "500kB"`, "bytes_per_op > 240kB"},
+		{"HGETALL h; HINCRBY h n 1", `value_size = "500kB"`, "bytes_per_op > 240kB"},
+		{"LLEN l; LRANGE l 0 -1", `stored_size = "500kB"`, "bytes_per_op > 240kB"},
+		{"SISMEMBER s# a; SCARD s#; SADD s# b", "", "hit_rate > 99%"},
+	})
+}
