@@ -45,6 +45,7 @@ type usage struct {
 	isTyped    bool
 	isWritten  bool // a command has created or deleted it
 	isReplaced bool // a command has discarded what it held before the recording
+	isProbed   bool // the reply to some read depends on what it held before the recording
 	grows      bool
 	appends    bool // some command makes it longer, whatever it holds
 	shrinks    bool
@@ -92,7 +93,6 @@ func (r *Recording) observe(e *entry, keys []int) {
 		} else if !u.isWritten && u.existing > 0 && c.Adds() { // An application reads as much as it writes.
 			u.existing = max(u.existing, e.elements())
 		}
-		r.ReadsEarlierData = r.ReadsEarlierData || e.value == unknownSize && (c.ReadsAll() || u.grows && !c.Writes())
 		u.isWritten = u.isWritten || isTarget || c.Deletes()
 		u.isReplaced = u.isReplaced || c.Deletes() || c.Overwrites()
 		u.grows = u.grows || c.MayLengthen()
@@ -101,6 +101,43 @@ func (r *Recording) observe(e *entry, keys []int) {
 		u.isBounded = u.isBounded || c.Deletes() || c.Overwrites() || c.Trims() && e.count > 0 || e.ttl > 0
 		u.isSized = u.isSized || c.Syntax().Value == wire.ValueStored && e.value != unknownSize
 	}
+}
+
+// A member identifies a member or a field of a key by the hash of its name.
+type member struct {
+	key  int
+	name uint64
+}
+
+// findEarlierData updates r.ReadsEarlierData for e, which has been observed, and adds its new members to written.
+// A key that never grows has as many elements as a read asks for, so only a read of all of them is in doubt.
+func (r *Recording) findEarlierData(e *entry, keys []int, written map[member]bool) {
+	c := e.as
+	for _, key := range keys {
+		u := &r.usage[key]
+		if r.ReadsEarlierData || u.isReplaced {
+			continue
+		}
+		readsAll := c.ReadsAll() || c.ReturnsValues() && e.count == wire.All
+		if c.Adds() && e.namesMembers() {
+			for name := range e.members {
+				written[member{key, hashName(name)}] = true
+			}
+		}
+		u.isProbed = u.isProbed || !u.isSized && inspects(c) && !e.readsOnly(key, written)
+		r.ReadsEarlierData = e.value == unknownSize && readsAll || u.isProbed && u.grows
+	}
+}
+
+// readsOnly reports whether e reads members of key by name, all of which are in the given set.
+func (e *entry) readsOnly(key int, set map[member]bool) bool {
+	for name := range e.members {
+		if !set[member{key, hashName(name)}] {
+			return false
+		}
+	}
+	count := e.as.Syntax().Count
+	return len(e.rest) > 0 && (count == wire.CountNone || count == wire.CountArguments)
 }
 
 // inspects reports whether c only reads, and looks into the value of its key, unlike TTL or EXISTS.

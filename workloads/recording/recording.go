@@ -176,6 +176,7 @@ func (r *Recording) scan() error {
 	in.sum = sha256.New()
 	found := errorList{counts: map[string]int{}}
 	var keys []int
+	written := map[member]bool{}
 	err := in.next()
 	for ; err != io.EOF; err = in.next() {
 		if err == nil && len(in.keys) > maxKeysPerOp {
@@ -199,6 +200,7 @@ func (r *Recording) scan() error {
 			keys = append(keys, key)
 		}
 		r.observe(&in.entry, keys)
+		r.findEarlierData(&in.entry, keys, written)
 	}
 	if errs := found.errors(); len(errs) > 0 {
 		return errs

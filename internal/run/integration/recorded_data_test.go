@@ -73,3 +73,24 @@ func TestReplayStartsWithTheStatedSize(t *testing.T) {
 		{"SISMEMBER s# a; SCARD s#; SADD s# b", "", "hit_rate > 99%"},
 	})
 }
+
+func TestReadsEarlierData(t *testing.T) {
+	for commands, want := range map[string]bool{
+		"LPUSH l# x; LRANGE l# 0 499":           true,
+		"LRANGE l# 0 499; LPUSH l# x":           true,
+		"SADD s# b; SISMEMBER s# a":             true,
+		"SISMEMBER s# a; SADD s# b":             true,
+		"ZADD z# 1 9; ZRANGE z# 0 9":            true,
+		"LRANGE l# 0 -1":                        true,
+		"HSET h# f x; HGETALL h#":               true,
+		"DEL h#; HSET h# f x; HGETALL h#":       false,
+		"HSET h# f x g y; HMGET h# f g; TTL h#": false,
+		"SET s# x; APPEND s# y; GET s#":         false,
+		"GET s#; SET s# x":                      false,
+	} {
+		w := recordedCase{commands: commands}.scenario(t).Strategies[0].Settings.Workloads[0]
+		if got := w.Recording.ReadsEarlierData; got != want {
+			t.Errorf("%s: got %v, want %v", commands, got, want)
+		}
+	}
+}
