@@ -35,6 +35,7 @@ type Contents struct {
 
 // A usage summarizes the commands on one key in a whole recording.
 type usage struct {
+	life     lifetime
 	size     uint32       // of the first known value or element, or unknownSize
 	existing uint32       // elements that reads have asked for before the first write; 1 for a string
 	asked    uint32       // likewise, but until the key is replaced
@@ -70,6 +71,10 @@ func (r *Recording) observe(e *entry, keys []int) {
 		if to.size == unknownSize {
 			to.size = from.size
 		}
+		to.life.update(e, true)
+		if c.Renames() {
+			from.life.until = min(from.life.until, e.at)
+		}
 		to.grows = to.grows || from.grows
 		to.isWritten, to.isReplaced, to.isBounded = true, true, true
 		from.isBounded = from.isBounded || c.Renames()
@@ -84,6 +89,7 @@ func (r *Recording) observe(e *entry, keys []int) {
 			u.size = e.storedSize()
 		}
 		isTarget := c.Creates() && (i > 0 || !c.Moves())
+		u.life.update(e, isTarget)
 		isRead := !isTarget && (c.ReturnsValues() || c.Moves() || inspects(c))
 		if isRead && !u.isReplaced {
 			u.asked = max(u.asked, e.elements())

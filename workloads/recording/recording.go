@@ -60,6 +60,8 @@ type Recording struct {
 	HasTTL        bool              // at least one command sets a TTL
 	// ReadsEarlierData reports whether the size of some reply depends on data from before the recording.
 	ReadsEarlierData bool
+	AddsKeys         bool    // the number of keys that it has written and not removed is still rising at its end
+	Growing          []Class // the keys whose total size is still rising at its end
 
 	file   lineReader // positioned before the first line
 	header []byte
@@ -133,6 +135,9 @@ func ReadFS(
 		return nil, err
 	}
 	if err := r.scan(); err != nil {
+		return nil, err
+	}
+	if err := r.findGrowth(); err != nil {
 		return nil, err
 	}
 	return r, nil

@@ -111,6 +111,25 @@ func unknownEffects(e *Evidence, _ *Limit) []Finding {
 	return e.workloadsWhere((*scenario.Workload).HasUnknownEffects)
 }
 
+func recordedGrowth(e *Evidence, _ *Limit) []Finding {
+	s := e.Settings
+	return e.eachWorkload(func(_ int, w *scenario.Workload) (all []Finding) {
+		if w.Recording == nil || w.Grows != nil && !*w.Grows {
+			return nil
+		}
+		add := func(applies bool, remedy string) { all = append(all, findIf(applies, Finding{Detail: remedy})...) }
+		// A projection needs growth in the last tenth of the run, at half of the usual rate or more.
+		endsEarly := !w.Loop && w.ReplayEnd() < s.Warmup+s.Duration-s.Duration/20
+		for _, class := range w.Recording.Growing {
+			add(!w.Projects(class), "set grows = true")
+			add(endsEarly, "end the run before the recording does")
+		}
+		add(w.Recording.AddsKeys, `write the new keys in a workload with kind = "keys", popularity = "sequential", `+
+			"prefill = 0 and a count that lasts for a day")
+		return all
+	})
+}
+
 func recordedForks(e *Evidence, _ *Limit) []Finding {
 	n := &e.Settings.Node
 	return e.workloadsWhere(func(w *scenario.Workload) bool {

@@ -166,6 +166,13 @@ var rules = []Rule{
 		Limits:  memory, detect: unknownEffects,
 	},
 	{
+		Kind: "recorded-growth", Root: result.ModelRoot, Effect: result.Marks, Title: "the growth of recorded data",
+		When:    "A recording still adds keys or elements at its end, and their memory is not projected.",
+		message: "the data of {subjects} is still growing when its recording ends, and its memory is not projected",
+		remedy:  "if the growth goes on, {details}; if not, set grows = false",
+		Limits:  memory, detect: recordedGrowth,
+	},
+	{
 		Kind: "recorded-fork", Root: result.ModelRoot, Effect: result.Marks, Title: "a snapshot during a recording",
 		When: "Nodes with limited memory write snapshots while a recording is replayed.",
 		message: "the copy-on-write memory for the recording of {subjects} counts in full only if a snapshot " +

@@ -17,7 +17,8 @@ func (p *runSpec) addGrowth() {
 			for index, key := range w.IDs.All {
 				contents := w.Recorded(index)
 				p.setRecorded(key, contents)
-				p.keys.Bounded.Put(key, !contents.IsEndless && w.Spec.Grows == nil)
+				class := recording.Class{Type: contents.Type, IsEndless: contents.IsEndless}
+				p.keys.Bounded.Put(key, !p.strategy.Settings.Workloads[i].Projects(class))
 			}
 		case p.strategy.Settings.Workloads[i].GrowsStrings():
 			for _, key := range w.IDs.All {

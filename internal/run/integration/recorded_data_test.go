@@ -94,3 +94,38 @@ func TestReadsEarlierData(t *testing.T) {
 		}
 	}
 }
+
+// Each of these fills 1 GB at 100 kB/s.
+func TestStatedGrowthIsProjected(t *testing.T) {
+	checkRecorded(t, []recordedCase{
+		{"RPUSH l $; EXPIRE l 604800", `type = "list"`, "memory.time_to_full < 4h"},
+		{"XADD s MAXLEN ~ 5000000 * f $", `type = "stream"`, "memory.time_to_full < 4h"},
+		{"RPUSH l $; EXPIRE l 604800", "grows = true", "memory.time_to_full < 4h"},
+		{"ZADD z 0 $#", "grows = true", "memory.time_to_full < 4h"},
+		{"SET k# $", `[workload.new]; kind = "keys"; keys = "n:%d"; rate = "100/s"; mix = { set = 1 }; ` +
+			`value_size = "3kB"; popularity = "sequential"; prefill = 0; count = 9_000_000`, "memory.time_to_full < 4h"},
+	})
+}
+
+func TestUnprojectedGrowthIsInDoubt(t *testing.T) {
+	t.Parallel()
+	for c, want := range map[[2]string]bool{
+		{"SET k# x EX 86400"}:          true,
+		{"SET k# x", "grows = true"}:   true,
+		{"ZADD z 0 #"}:                 true,
+		{"RPUSH l x; EXPIRE l 604800"}: true,
+		{"RPUSH l x", "speed = 2"}:     true,
+		{"RPUSH l x"}:                  false,
+		{"SET k# x", "grows = false"}:  false,
+		{"SET k# x PX 500"}:            false,
+		{"SET k# x; DEL k#"}:           false,
+		{"GET k#; SET k x"}:            false,
+		{"ZADD z # m"}:                 false,
+		{"LPUSH l x; LTRIM l 0 99"}:    false,
+	} {
+		r := run(t, recordedCase{commands: c[0], settings: c[1]}.scenario(t), Options{})
+		if got := r.Strategies[0].SLO.Doubts.Has("recorded-growth"); got != want {
+			t.Errorf("%q: got %v, want %v", c, got, want)
+		}
+	}
+}
