@@ -25,6 +25,7 @@ type monitor struct {
 	hasScript bool // the last command from a client was a script with keys
 
 	transactions map[string][][]byte // keys that each client has used since its MULTI
+	onExec       func(keys [][]byte) // if set, it gets the keys of each transaction that a replay takes apart
 
 	connections map[string]int // numbers by address, in the order in which they first sent a command
 	connection  int            // number of the last one to do so
@@ -85,8 +86,14 @@ func (p *monitor) parseArgs(e *entry) error {
 	switch {
 	case c == nil || !isCommand(c.name) && c.noted:
 		return unknownCommand(name)
-	case c.name == "multi" && e.wantsAll:
+	case c.name == "multi" && (e.wantsAll || p.onExec != nil):
 		p.transactions[string(p.client)] = nil
+		return nil
+	case c.name == "exec" && p.onExec != nil:
+		p.onExec(p.transactions[string(p.client)])
+		fallthrough
+	case c.name == "discard":
+		delete(p.transactions, string(p.client))
 		return nil
 	case e.skips(c) || c.isRoutine(e.facts):
 		return nil

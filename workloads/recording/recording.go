@@ -13,7 +13,7 @@
 //
 //   - which client sent each command, so a run spreads them over its own clients;
 //   - database numbers, since a cluster has only one database;
-//   - MULTI and EXEC, although the commands between them are replayed;
+//   - MULTI and EXEC, although the commands between them are replayed (see [CrossSlot]);
 //   - the time that blocking commands spent waiting;
 //   - commands without keys.
 package recording
@@ -31,6 +31,7 @@ import (
 	"strings"
 	"time"
 
+	"hotslot/sim/slots"
 	"hotslot/sim/wire"
 )
 
@@ -62,12 +63,31 @@ type Recording struct {
 	ReadsEarlierData bool
 	AddsKeys         bool    // the number of keys that it has written and not removed is still rising at its end
 	Growing          []Class // the keys whose total size is still rising at its end
+	CrossSlot        CrossSlot
 
 	file   lineReader // positioned before the first line
 	header []byte
 	known  commands
 	keys   keyTable
 	usage  []usage // by key
+}
+
+// CrossSlot describes the transactions that a cluster would reject, because their keys are in different slots.
+type CrossSlot struct {
+	Transactions int
+	Example      [2]string // two such keys from the first one
+}
+
+// add counts a transaction if its keys are in different slots.
+func (c *CrossSlot) add(keys [][]byte) {
+	i := slices.IndexFunc(keys, func(key []byte) bool { return slots.Of(string(key)) != slots.Of(string(keys[0])) })
+	if i < 0 {
+		return
+	}
+	if c.Transactions == 0 {
+		c.Example = [2]string{string(keys[0]), string(keys[i])}
+	}
+	c.Transactions++
 }
 
 // A Substitution records that the Redis command Name is replayed as the simulated command As.
@@ -179,6 +199,9 @@ func (r *Recording) reader() reader {
 func (r *Recording) scan() error {
 	in := r.reader()
 	in.sum = sha256.New()
+	if m, ok := in.parser.(*monitor); ok {
+		m.onExec = r.CrossSlot.add
+	}
 	found := errorList{counts: map[string]int{}}
 	var keys []int
 	written := map[member]bool{}

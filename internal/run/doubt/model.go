@@ -8,6 +8,7 @@ import (
 
 	"hotslot/internal/metric"
 	"hotslot/internal/scenario"
+	"hotslot/internal/text"
 	"hotslot/result"
 	"hotslot/sim/fault"
 	"hotslot/sim/wire"
@@ -137,7 +138,36 @@ func recordedForks(e *Evidence, _ *Limit) []Finding {
 	})
 }
 
-func crossedSlots(e *Evidence, _ *Limit) []Finding { return e.workloadsWhere(e.Settings.MayCrossSlots) }
+func crossedSlots(e *Evidence, l *Limit) []Finding {
+	untagged := e.workloadsWhere(e.Settings.MayCrossSlots)
+	var names []string
+	for _, f := range untagged {
+		names = append(names, f.Subject.Name)
+	}
+	for i := range untagged {
+		untagged[i].Effect = result.Marks
+		untagged[i].Detail = "a run gives each command of " + text.FirstFew(names) + " one key, but real ones have " +
+			"several, and fail with CROSSSLOT unless those are in one slot"
+	}
+	return append(untagged, crossedTransactions(e, l)...)
+}
+
+func crossedTransactions(e *Evidence, l *Limit) []Finding {
+	return e.eachWorkload(func(_ int, w *scenario.Workload) []Finding {
+		if w.Recording == nil || w.Recording.CrossSlot.Transactions == 0 || !e.Settings.Cluster.HasSlots() {
+			return nil
+		}
+		c := w.Recording.CrossSlot
+		f := Finding{Remedy: "give the keys of each transaction one hash tag, and record again"}
+		f.Detail = fmt.Sprintf("a replay leaves out MULTI, but a cluster would reject %s of %s with CROSSSLOT, "+
+			"such as one on %q and %q",
+			text.Plural(float64(c.Transactions), "transaction"), w.Name, c.Example[0], c.Example[1])
+		if l.Quantity.Topic != metric.AboutErrors || cmp.Or(l.Quantity.Selector["workload"], w.Name) != w.Name {
+			f.Effect = result.Marks
+		}
+		return []Finding{f}
+	})
+}
 
 func hugeKeys(e *Evidence, _ *Limit) []Finding {
 	return e.eachWorkload(func(i int, _ *scenario.Workload) []Finding {

@@ -180,12 +180,12 @@ var rules = []Rule{
 		detect: recordedForks,
 	},
 	{
-		Kind: "crossslot", Root: result.ModelRoot, Effect: result.Marks, Title: "keys in different slots",
-		When: "A command or a queue has several keys in reality, and the workload has no hash tag.",
-		message: "a run gives each command of {subjects} one key, but real ones have several, and fail with " +
-			"CROSSSLOT unless those are in one slot",
-		remedy: "check that they share a hash tag",
-		detect: crossedSlots,
+		Kind: "crossslot", Root: result.ModelRoot, Effect: result.Voids, Title: "keys in different slots",
+		When: "A recorded transaction has keys in different slots, which voids limits on errors. It only marks a " +
+			"pass if a command or a queue has several keys in reality, and the workload has no hash tag.",
+		message: "{details}",
+		remedy:  "check that they share a hash tag",
+		Limits:  anyLimit, detect: crossedSlots,
 	},
 	{
 		Kind: "huge-key", Root: result.ModelRoot, Effect: result.Marks, Title: "a key that is too large to migrate",
