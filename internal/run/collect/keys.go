@@ -170,6 +170,17 @@ func (ks *keyStats) wiped() (keys, flushed float64) {
 	return math.Round(keys), math.Round(flushed)
 }
 
+// WipesKeySet reports whether keys.wiped would count some key of key set i, if its purpose required that it is kept.
+func (r *Run) WipesKeySet(i int) bool {
+	set := &r.cl.Config.KeySets[i]
+	for key := set.First; key < set.End; key++ {
+		if r.keys.isWiped(key) || r.cl.Index.WasAbandoned(key) {
+			return true
+		}
+	}
+	return false
+}
+
 // isWiped reports whether a restart or FLUSHALL has erased key from the data that the cluster ends up serving, or
 // whether its slot is served by a node that never had it. That leaves out the last writes, which any failover loses.
 // A copy on a replica lasts only until the next resync.

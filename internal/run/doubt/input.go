@@ -11,6 +11,7 @@ import (
 	"hotslot/internal/scenario/schema"
 	"hotslot/internal/text"
 	"hotslot/result"
+	"hotslot/workloads"
 )
 
 // This file has the detectors for the doubts about the input.
@@ -81,6 +82,19 @@ func earlierData(e *Evidence, _ *Limit) []Finding {
 	return e.workloadsWhere(func(w *scenario.Workload) bool {
 		return w.Recording != nil && w.Recording.ReadsEarlierData && w.Elements == 0 && w.StoredSize == 0
 	})
+}
+
+func unknownPurposes(e *Evidence, l *Limit) (all []Finding) {
+	if l.IsDefault {
+		return nil
+	}
+	hasPurpose := func(u workloads.User) bool { return e.Settings.Workloads[u.Index].Purpose != "" }
+	for i, r := range e.Settings.KeyRanges() {
+		if !slices.ContainsFunc(r.Users, hasPurpose) && e.Run.WipesKeySet(i) {
+			all = append(all, Finding{Subject: workloadRef(r.Contents.Name)})
+		}
+	}
+	return all
 }
 
 // smallerMigrations does not count smaller values alone, because they are a real improvement.

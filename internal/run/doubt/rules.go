@@ -95,6 +95,13 @@ var rules = []Rule{
 		detect:  earlierData,
 	},
 	{
+		Kind: "unknown-purpose", Root: result.InputRoot, Effect: result.Voids, Title: "wiped keys without a purpose",
+		When:    "A stated limit on `keys.wiped` leaves out keys that were wiped, because they have no `purpose`.",
+		message: "keys of {subjects} are wiped, but count only if their purpose requires that they are kept",
+		remedy:  "set purpose",
+		Limits:  on("wiped keys", metric.KeysWiped), reads: eachRun, detect: unknownPurposes,
+	},
+	{
 		Kind: "smaller-migration", Root: result.InputRoot, Effect: result.Marks, Title: "the data that it migrates",
 		When:    "A strategy moves as many slots as a baseline that misses, but fewer keys and under half of the data.",
 		message: "event {subjects} migrates {details}",
