@@ -84,6 +84,26 @@ func earlierData(e *Evidence, _ *Limit) []Finding {
 	})
 }
 
+func initialKeys(e *Evidence, l *Limit) (all []Finding) {
+	surpluses, reads := e.Settings.Surpluses()
+	value := e.Run.Value(l.Quantity)
+	for _, s := range surpluses {
+		if l.Quantity.Metric == metric.HitRate {
+			value = max(0, value-s.Hits/reads)
+		} else {
+			value += float64(s.Hits * e.Settings.Duration.Seconds())
+		}
+		for _, p := range s.Prefills {
+			setting := fmt.Sprintf("workload.%s.prefill = %.3g", p.Workload, p.Share)
+			all = append(all, Finding{Subject: workloadRef(s.Reader), Detail: setting})
+		}
+	}
+	if !l.IsExceededBy(value) {
+		return nil
+	}
+	return all
+}
+
 func unknownPurposes(e *Evidence, l *Limit) (all []Finding) {
 	if l.IsDefault {
 		return nil

@@ -95,6 +95,14 @@ var rules = []Rule{
 		detect:  earlierData,
 	},
 	{
+		Kind: "initial-keys", Root: result.InputRoot, Effect: result.Marks, Title: "the keys that exist at the start",
+		When: "A limit is met only because keys exist by default, although they are steadily deleted, are named " +
+			"among keys that expire, or are beyond the `count` of a writer with a TTL.",
+		message: "the hits of {subjects} depend on keys that exist at the start, but that the writes would not keep alive",
+		remedy:  "to judge the steady state, set {details}",
+		Limits:  misses, reads: eachRun, detect: initialKeys,
+	},
+	{
 		Kind: "unknown-purpose", Root: result.InputRoot, Effect: result.Voids, Title: "wiped keys without a purpose",
 		When:    "A stated limit on `keys.wiped` leaves out keys that were wiped, because they have no `purpose`.",
 		message: "keys of {subjects} are wiped, but count only if their purpose requires that they are kept",

@@ -187,3 +187,13 @@ func TestNamedKeyExistsAmongKeysThatExpire(t *testing.T) {
 	all := []string{`keys = "k:47", rate = "1k/s"`, `count = COUNT, rate = "10/s", mix = { setex = 1 }, ttl = "2s"`}
 	sharingCase{"", all, "hit_rate", 1}.check(t, 10_000)
 }
+
+// These are the remedies that the doubt initial-keys gives.
+func TestPrefillGivesTheSteadyState(t *testing.T) {
+	t.Parallel()
+	const reader, writer = `count = COUNT, rate = "2k/s", `, `count = 2000, rate = "100/s", `
+	deleted := []string{reader + "prefill = 0.667", writer + "mix = { set = 0.667, del = 0.333 }"}
+	sharingCase{"", deleted, "hit_rate", 0.667}.check(t, 2000)
+	unwritten := []string{reader + "prefill = 0", writer + `mix = { setex = 1 }, ttl = "60s", prefill = 0.95`}
+	sharingCase{"", unwritten, "hit_rate", 0.95 / 4}.check(t, 8000)
+}
