@@ -219,7 +219,7 @@ func AssignIDs(ranges []Range, workloads int) (ids []wire.KeyMap, bounds []wire.
 			next := bounds[i]
 			for first, end := range u.Spans {
 				run := wire.KeyRun{Index: int32(first), Len: int32(end - first), First: next}
-				runs[u.Index] = append(runs[u.Index], run)
+				runs[u.Index] = appendRun(runs[u.Index], run)
 				next += wire.Key(run.Len)
 			}
 			bounds[i+1] = max(bounds[i+1], next)
@@ -229,4 +229,15 @@ func AssignIDs(ranges []Range, workloads int) (ids []wire.KeyMap, bounds []wire.
 		ids = append(ids, wire.NewKeyMap(own))
 	}
 	return ids, bounds
+}
+
+// appendRun appends run, or extends the last of the runs if it continues that one.
+func appendRun(runs []wire.KeyRun, run wire.KeyRun) []wire.KeyRun {
+	if n := len(runs); n > 0 {
+		if last := &runs[n-1]; last.Index+last.Len == run.Index && last.First+wire.Key(last.Len) == run.First {
+			last.Len += run.Len
+			return runs
+		}
+	}
+	return append(runs, run)
 }
