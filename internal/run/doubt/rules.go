@@ -98,7 +98,7 @@ var rules = []Rule{
 		Kind: "initial-keys", Root: result.InputRoot, Effect: result.Marks, Title: "the keys that exist at the start",
 		When: "A limit is met only because keys exist by default, although they are steadily deleted, are named " +
 			"among keys that expire, or are beyond the `count` of a writer with a TTL.",
-		message: "the hits of {subjects} depend on keys that exist at the start, but that the writes would not keep alive",
+		message: "the hits of {subjects} depend on initial keys that the writes would not keep alive",
 		remedy:  "to judge the steady state, set {details}",
 		Limits:  misses, reads: eachRun, detect: initialKeys,
 	},

@@ -103,7 +103,8 @@ func TestStatedGrowthIsProjected(t *testing.T) {
 		{"RPUSH l $; EXPIRE l 604800", "grows = true", "memory.time_to_full < 4h"},
 		{"ZADD z 0 $#", "grows = true", "memory.time_to_full < 4h"},
 		{"SET k# $", `[workload.new]; kind = "keys"; keys = "n:%d"; rate = "100/s"; mix = { set = 1 }; ` +
-			`value_size = "3kB"; popularity = "sequential"; prefill = 0; count = 9_000_000`, "memory.time_to_full < 4h"},
+			`value_size = "3kB"; popularity = "sequential"; prefill = 0; count = 9_000_000`,
+			"memory.time_to_full < 4h"},
 	})
 }
 
