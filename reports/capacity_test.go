@@ -102,7 +102,7 @@ func TestCapacityAnswer(t *testing.T) {
 	p99 := result.CapacityLimit{Kind: result.NormalRun, SLO: result.Condition{
 		Expr: "p99 < 2ms", Label: "P99 latency", Quantity: result.QuantityOf(metric.P99), Op: result.Less, Low: 2000,
 	}}
-	p99.Measured = &result.Threshold{Condition: p99.SLO, Verdict: result.Inconclusive, CI95: [2]result.Number{1e3, 3e3}}
+	p99.Measured = &result.Threshold{Condition: p99.SLO, Verdict: result.Inconclusive, VoidedBy: result.WideInterval}
 	unknown := result.Number(math.NaN())
 	c := &result.Capacity{Load: 2, Winner: "b", Strategies: []result.StrategyCapacity{
 		{Name: "a", Factor: [2]result.Number{0.65, 0.72}, Rate: [2]result.Number{117e3}, Certainty: result.Confirmed},
@@ -256,6 +256,7 @@ func TestUndecidedCapacityNamesItsRemedy(t *testing.T) {
 		Expr: "evicted_keys.needed == 0", Quantity: result.QuantityOf(metric.EvictedNeeded), Op: result.Equal,
 	}}
 	run := &result.Strategy{SLO: result.SLO{Verdict: result.Inconclusive, Thresholds: []result.Threshold{evicts}}}
+	run.SLO.Doubts = result.Doubts{{Kind: result.LowerBound, Effect: result.Voids, Remedy: "use a volatile-* policy"}}
 	limit := result.CapacityLimit{SLO: evicts.Condition, Measured: &evicts, Strategy: run}
 	got := describeUndecided(&result.StrategyCapacity{Name: "a", Limit: limit})
 	if strings.Contains(got, "seeds") || !strings.Contains(got, "volatile-*") {

@@ -33,17 +33,19 @@ func stateDoubt(d result.Doubt) string {
 
 // suggestExtent returns a clause with the flag for x and its cost, or "" if x is zero.
 func suggestExtent(x result.Extent) string {
-	if x == (result.Extent{}) {
-		return ""
-	}
-	msg := fmt.Sprintf("try --duration %.0fs", x.DurationS)
-	if x.Seeds > 0 {
-		msg = fmt.Sprint("try --seeds ", x.Seeds)
-	}
+	cost := ""
 	if x.CPUS > 0 {
-		msg += " (about " + text.Span(text.Round(max(1, x.CPUS), 1)) + " of CPU time)"
+		cost = " (about " + text.Span(text.Round(max(1, x.CPUS), 1)) + " of CPU time)"
 	}
-	return msg
+	switch {
+	case x.Seeds > 0:
+		return fmt.Sprint("try --seeds ", x.Seeds, cost)
+	case x.DurationS > 0:
+		return fmt.Sprintf("try --duration %.0fs%s", x.DurationS, cost)
+	case x.CPUS > 0:
+		return "the run is then longer" + cost
+	}
+	return ""
 }
 
 // joinClauses joins the clauses that are not empty with semicolons.

@@ -101,7 +101,7 @@ func describeWarning(s *result.StrategyChanges, w result.ChangeWarning) string {
 	case result.SettingIgnored:
 		return w.Subject + " has changed, but has no effect " + w.Replacement
 	case result.DoubtAdded:
-		added := s.After.SLO.Doubts.Where(func(d result.Doubt) bool { return string(d.Kind) == w.Subject })
+		added := s.Doubts.Where(func(d result.Doubt) bool { return string(d.Kind) == w.Subject })
 		return "there is a new doubt: " + joinClauses(DescribeDoubts(added)...)
 	case result.RecoveryUnknown:
 		return "with the new traffic, the recovery from the loss of a primary cannot be compared"

@@ -80,7 +80,7 @@ type StrategyCapacity struct {
 	// as in [Strategy]
 	OtherQuestion []TradeOff `json:"other_question,omitempty"`
 	Caveats       Caveats    `json:"caveats,omitempty"`
-	// of the runs at the answer, and about a start on which the answer depends
+	// of the runs at the answer or else at the limit, and about a start on which the answer depends
 	Doubts Doubts `json:"doubts,omitempty"`
 
 	Target

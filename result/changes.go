@@ -57,6 +57,7 @@ type StrategyChanges struct {
 	Name string `json:"name"`
 	// Misses lists what keeps the second version from passing "simulate run".
 	Misses []Miss `json:"misses"`
+	Doubts Doubts `json:"doubts,omitempty"` // about the second version
 	// IsCompared is false for a new strategy, and for a what-if: one that is not the baseline and may miss the SLO in
 	// both versions. The remaining fields are then empty, apart from the warnings about its assertions.
 	IsCompared bool `json:"compared"`

@@ -20,7 +20,7 @@ type Doubt struct {
 	Message string `json:"message"`          // one clause, without a capital letter or a final period
 	Remedy  string `json:"remedy,omitempty"` // likewise, what to change in the scenario
 
-	// UntilS is the time since the start of a run by which a doubt about time should be over, or 0 if that is unknown.
+	// UntilS is the time since the start of a run by which the doubt should be over, or 0 if that is unknown.
 	UntilS float64 `json:"until_s,omitzero"`
 	Harm   Harm    `json:"harm,omitzero"`
 
@@ -30,6 +30,8 @@ type Doubt struct {
 	Missed string `json:"missed,omitempty"`
 	// OutlastsS is the duration of a longer run that was expected to settle the doubt, and has not.
 	OutlastsS float64 `json:"outlasts_s,omitzero"`
+	// IsDeferred means that a search will test the doubt if its strategy leads, so that it must not decide the order.
+	IsDeferred bool `json:"-"`
 }
 
 // Harm estimates how bad the part that a run has not measured can be. Values that do not apply are 0.
@@ -39,7 +41,8 @@ type Harm struct {
 	AgeUs  float64 `json:"age_us,omitzero"`  // highest age of a stale read
 }
 
-// An Extent is a longer duration or a higher number of seeds for a scenario, with its cost.
+// An Extent is a longer duration or a higher number of seeds for a scenario, with its cost. If it has only a cost, that
+// is for the longer warm-up that the remedy names.
 type Extent struct {
 	DurationS float64 `json:"duration_s,omitzero"`
 	Seeds     int     `json:"seeds,omitzero"`

@@ -43,6 +43,7 @@ func TestJSONRoundTrip(t *testing.T) {
 		t.Errorf("wrote\n%s\nand after reading\n%s", &first, &second)
 	}
 	want := Rounded(&r)
+	want.fillLegacyKeys()
 	again.Strategies[0].Latency.P99, want.Strategies[0].Latency.P99 = Mean{}, Mean{}
 	again.Strategies[0].Changes, want.Strategies[0].Changes = nil, nil // integers come back as json.Number
 	again.Strategies[0].Replaced, want.Strategies[0].Replaced = nil, nil

@@ -112,14 +112,15 @@ func (d *Doubt) legacyRefs(kinds []legacyKind) (refs []Ref) {
 	return refs
 }
 
-// fillLegacyKeys sets the keys of version 1.0, which must be empty.
+// fillLegacyKeys sets the keys of version 1.0.
 func (r *Result) fillLegacyKeys() {
 	for i := range r.Assertions {
 		r.Assertions[i].fillLegacyKeys(nil)
 	}
 	for i := range r.Strategies {
 		s := &r.Strategies[i]
-		s.SLO.LegacyNeededS = s.SLO.Needs().DurationS
+		s.SLO.LegacySLO = LegacySLO{LegacyNeededS: s.SLO.Needs().DurationS}
+		s.Accounting.LegacyAccounting = LegacyAccounting{}
 		for j := range s.SLO.Thresholds {
 			s.SLO.Thresholds[j].fillLegacyKeys(s.SLO.Doubts)
 		}

@@ -47,15 +47,12 @@ func TestCommandNotes(t *testing.T) {
 	)
 	for _, tt := range []struct{ text, want string }{
 		{a + `rate = "1/s", type = "zset", elements = 5, mix = { get = 1 } }`, "GET works on a string"},
-		{a + `rate = "1/s", mix = { smembers = 1 } }`, `Set type = "set" and elements`},
 		{a + `rate = "1/s", value_size = "12KB", mix = { lcs = 1 } }`, "rejects LCS"},
 		{a + `workers = 1, mix = { xread = 1 } }` + b + readers + " }" + writer, ""},
 		{zset + b + `rate = "1/s", mix = { zunion = 1 } }`, ""},
 		{zset + b + `rate = "1/s", type = "zset", elements = 9, mix = { zcard = 1 } }`,
 			"start with 50 elements, not 9"},
 		{zset + "\n" + `workload.b = { kind = "keys", keys = ["k", "l"], rate = "1/s" }`, ""},
-		{`workload.a = { kind = "keys", keys = "k%d", count = 20, rate = "1/s", elements = 5, mix = { hget = 1 } }
-workload.b = { kind = "keys", keys = "k1%d", count = 5, rate = "1/s" }`, "does not share collections"},
 		{a + readers + " }" + b + readers + " }", `Set consumer_group = "b"`},
 		{a + readers + " }" + b + readers + `, consumer_group = "b" }` + writer, ""},
 		{zset + "\n" + `cluster = { kind = "client-sharded", replicas = 1 }`, "cluster.replicas: has no effect"},

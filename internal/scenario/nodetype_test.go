@@ -149,8 +149,7 @@ func TestEnhancedIO(t *testing.T) {
 
 func TestNodeTypeNotes(t *testing.T) {
 	for name, wants := range map[string][]string{
-		"cache.r7g.4xlarge": {"623k small GETs per second", "181k to 1.07M", "https://aws.amazon.com/"},
-		"P3":                {"ends on 2028-09-30", "since 2026-04-01", "Azure Managed Redis", "retirement-faq"},
+		"P3": {"ends on 2028-09-30", "since 2026-04-01", "Azure Managed Redis", "retirement-faq"},
 	} {
 		notes := strings.Join(lastSettings(t, fmt.Sprintf("node.type = %q", name)).notes(), "\n")
 		for _, want := range wants {

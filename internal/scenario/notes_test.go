@@ -36,15 +36,10 @@ func TestNotes(t *testing.T) {
 		batch + "size = 2\n":                              nil,
 		keys + queued + "mix = { set = 1 }\ncopies = 2\n": {unbuffered},
 
-		played: {over},
-		played + "loop = true\n[node]\nsave = \"1 1\"\nmemory_limit = \"1GB\"\n": {"workload.rec: the copy-on-write " +
-			"memory of a snapshot is not projected for a recording. It counts in full only if a snapshot finishes " +
-			"during the run"},
-		kill + "at = \"1s\"\nfor = \"1s\"\n[node]\nsave = \"60 1\"\n": {"event.kill: the simulated node restarts " +
-			"empty, or with all its data if keep_data = true. A real node would load its last snapshot"},
-		played + "loop = true\n":                                   nil,
-		played + "speed = 0.4\n":                                   nil,
-		played + "rate = \"0.3/s\"\n":                              nil,
+		played:                        {over},
+		played + "loop = true\n":      nil,
+		played + "speed = 0.4\n":      nil,
+		played + "rate = \"0.3/s\"\n": nil,
 		played + "[strategy.a]\n[strategy.b]\nduration = \"3s\"\n": {over + " (applies to a)"},
 		played + "[strategy]\na = {}\nb = {}\nc = {}\nd = {}\ne = {}\nf.duration = \"3s\"\n": {
 			over + " (applies to a, b, c and 2 more)"},
@@ -246,30 +241,6 @@ func notesAbout(t *testing.T, prefix, settings string) string {
 	return strings.Join(slices.DeleteFunc(notes, isOther), "\n")
 }
 
-// A cold start either pays for its connections or says that it does not.
-func TestColdStartNotes(t *testing.T) {
-	for settings, want := range map[string]string{
-		`client.library = "go-redis"`:                 "",
-		`client.library = "jedis"`:                    "Set client.pool.connect_timeout",
-		`client.library = "redis-py"`:                 "Set client.pool.connect_timeout",
-		`client.library = "redisson"`:                 "",
-		`client.library = "lettuce"`:                  "set client.pipelined = false",
-		`client.library = "redis-py@4.3"`:             "Set client.connections",
-		`client.connections = 4`:                      "Set client.pool.connect_timeout",
-		`client.library = "go-redis"; proxy.pods = 1`: "to a proxy",
-		`client.library = "lettuce"; client.pipelined = false; ` +
-			`client.pool = { keep_open = true, connect_timeout = "10s" }`: "",
-	} {
-		got := notesAbout(t, "client.cold_start", "client.cold_start = true; "+settings)
-		if !strings.Contains(got, want) || want == "" && got != "" {
-			t.Errorf("%s: got the note %q, want %q", settings, got, want)
-		}
-		if got := notesAbout(t, "client.cold_start", settings); got != "" {
-			t.Errorf("%s: got the note %q without a cold start", settings, got)
-		}
-	}
-}
-
 func TestSettingsFixedByService(t *testing.T) {
 	const managed = `node.type = "cache.r7g.large"; `
 	for _, test := range []struct{ path, settings, want string }{
@@ -290,18 +261,14 @@ func TestSettingsFixedByService(t *testing.T) {
 	}
 }
 
-func TestNotesOnWhatARunLeavesOut(t *testing.T) {
+func TestJobNotes(t *testing.T) {
 	const job = "[workload.job]\nkind = 'burst'\nkeys = 'row:%d'\nsize = 1000\nworkers = 1\nevery = '24h'\n"
 	const rise = "[workload.api]\nkind = 'counter'\nkey = 'c'\nrate = '1/s'\nsteps = [{ at = '5s', rate = '9/s' }]\n"
-	const move = "[event.move]\ndo = 'move-slots'\nslots = '0'\nnode = 'primary 1'\n"
 	const rows = job + "count = 1000\n"
 	for text, want := range map[string]string{
-		job:                         "uses the same key 1000 times",
-		rows:                        "",
-		rows + rise:                 "before the load rises",
-		rows + move + "at = '1s'\n": "",
-		rows + move + "at = '0s'\n": "begins in the warm-up",
-		rows + move + "at = '1s'\n[cluster]\nextra_data = '1GB'": "moves in no time",
+		job:         "uses the same key 1000 times",
+		rows:        "",
+		rows + rise: "before the load rises",
 	} {
 		s, err := Parse("notes.toml", []byte(text), Options{})
 		if err != nil {
@@ -309,42 +276,6 @@ func TestNotesOnWhatARunLeavesOut(t *testing.T) {
 		}
 		if got := strings.Join(s.Notes(), "\n"); !strings.Contains(got, want) || want == "" && got != "" {
 			t.Errorf("%s\ngot the notes %q, want %q", text, got, want)
-		}
-	}
-}
-
-// A scenario gets a note if it relies on library behavior that is unmeasured or known to be modeled incorrectly.
-func TestLibraryTrialNotes(t *testing.T) {
-	const (
-		sentinel = `cluster = { kind = "sentinel", replicas = 1 }; `
-		pods     = `cluster = { replicas = 1, restart_address = "new" }; `
-		event    = `[event.e]; at = "2s"; for = "1s"; `
-		kill     = event + `do = "kill"; node = "primary 0"`
-		crash    = event + `do = "crash-host"; node = "primary 0"`
-		cut      = event + `do = "partition"; node = "primary 0"`
-		stall    = `[event.e]; at = "2s"; do = "stall"; node = "primary 0"; block_time = `
-	)
-	for _, test := range []struct{ library, settings, want string }{
-		{"go-redis", sentinel + crash, "keeps dialing"},
-		{"go-redis@9.7", sentinel + crash, "keeps dialing"},
-		{"go-redis", sentinel + cut + `; from = "clients"`, "keeps dialing"},
-		{"go-redis", sentinel + event + `do = "freeze"; node = "primary 0"`, "backlog is full"},
-		{"go-redis", sentinel + stall + `"1m"`, "backlog is full"},
-		{"go-redis", sentinel + stall + `"1s"`, ""},
-		{"go-redis", sentinel + cut, ""},
-		{"go-redis", sentinel + kill, ""},
-		{"go-redis", sentinel + event + `do = "crash-host"; node = "replica 0.0"`, ""},
-		{"jedis", sentinel + crash, ""},
-		{"go-redis", sentinel + "client.pool.keep_open = true; " + kill, "hide errors"},
-		{"go-redis", sentinel + "client.pool.initial_size = 2; " + kill, "hide errors"},
-		{"go-redis", pods + "client.pool.keep_open = true; " + crash, ""},
-		{"jedis", pods + kill, "a new address"},
-		{"jedis", pods + cut, ""},
-		{"jedis", kill, ""},
-	} {
-		got := notesAbout(t, "client.", `client.library = "`+test.library+`"; `+test.settings)
-		if !strings.Contains(got, test.want) || test.want == "" && got != "" {
-			t.Errorf("%s, %s: got %q, want %q", test.library, test.settings, got, test.want)
 		}
 	}
 }

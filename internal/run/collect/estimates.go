@@ -91,11 +91,20 @@ func (r *Run) pendingFork(n *node.Node) time.Duration {
 func (r *Run) FirstToFill() (name string, at float64) {
 	at = never
 	for i, p := range r.projections {
+		if p.fullAt <= seconds(r.cl.Span.To) && i < len(r.cl.MemorySamples) { // The projection starts from the end.
+			p.fullAt = seconds(r.cl.Span.To) * shareUntilFull(r.cl.MemorySamples[i])
+		}
 		if p.fullAt < at {
 			name, at = r.cl.NodeName(i), p.fullAt
 		}
 	}
 	return name, at
+}
+
+// shareUntilFull returns the share of the samples before the data first comes within 5% of its final size.
+func shareUntilFull(samples []cluster.MemorySample) float64 {
+	isFull := func(s cluster.MemorySample) bool { return 20*s.Data >= 19*samples[len(samples)-1].Data }
+	return ratio(float64(slices.IndexFunc(samples, isFull)), float64(len(samples)))
 }
 
 // AgingReplicas returns the replicas that serve reads although they have applied no writes for a second or more when

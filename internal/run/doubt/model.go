@@ -241,7 +241,7 @@ func slowerLibrary(e *Evidence, _ *Limit) (all []Finding) {
 		}
 	}
 	add(s.FailsOverWithSentinel() && s.SilencesPrimary(), "keeps-dialing",
-		"keeps dialing a silent host after a failover with Sentinel, so it can recover many seconds later")
+		"keeps dialing a silent or frozen host after a failover with Sentinel, so it can recover many seconds later")
 	add(s.FailsOverWithSentinel() && (pool.KeepOpen || pool.InitialSize > 0), "fails-despite-idle-connections",
 		"has errors in a failover with Sentinel that client.pool.keep_open and initial_size hide")
 	add(s.ChangesAddresses(), "misses-new-addresses",

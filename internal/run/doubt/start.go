@@ -15,6 +15,9 @@ func unsettledStart(e *Evidence, l *Limit) []Finding {
 	}
 	var f Finding
 	f.Detail, f.Remedy = describeStart(u)
+	if u.EndsWithWarmup() && !u.IsEndless {
+		f.UntilS = (u.Warmup() + max(u.Warmup(), e.Settings.Duration)).Seconds()
+	}
 	if dependsOnStart(e.Outcome, l) {
 		return []Finding{f}
 	}

@@ -65,6 +65,8 @@ func (e *experiment) needs(d *result.Doubt, s *scenario.Settings) result.Extent 
 	case d.IsMoot || d.Effect == result.Informs:
 	case d.Root == result.ChanceRoot:
 		return e.extent(0, max(compare.MinSeeds, growth*e.scenario.Seeds))
+	case d.Root == result.StartRoot && d.UntilS > 0:
+		return result.Extent{CPUS: e.extent(s.DurationUntil(d.UntilS), 0).CPUS}
 	case d.Root == result.TimeRoot && d.UntilS > 0:
 		duration = max(s.DurationUntil(d.UntilS), s.FullDuration())
 	case d.Root == result.TimeRoot && d.Effect == result.Marks:

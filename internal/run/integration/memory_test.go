@@ -100,7 +100,7 @@ func TestSharedKeysStartWithTheLongestTTL(t *testing.T) {
 		`mix = { get = 0.999, setex = 0.001 }; ttl = `
 	for _, ttls := range [][2]string{{`"1h"`, `"1ms"`}, {`"1ms"`, `"1h"`}} {
 		s := lastStrategy(t, `slo = ["hit_rate > 99%"]; [a]; `+keys+ttls[0]+`; [b]; `+keys+ttls[1])
-		if !s.SLO.IsMet() {
+		if s.SLO.Thresholds[0].Value != 1 {
 			t.Errorf("%v: the hit rate is %v, want 1", ttls, s.SLO.Thresholds[0].Value)
 		}
 	}

@@ -116,9 +116,7 @@ func (b *Baseline) key(s *result.Strategy) key {
 
 // doubtTerm prefers the pass that fewer doubts mark, so that one that all strategies share does not affect the order.
 func doubtTerm(passes bool, doubts result.Doubts) term {
-	if !passes {
-		doubts = nil
-	}
+	doubts = doubts.Where(func(d result.Doubt) bool { return passes && !d.IsDeferred })
 	return term{result.ByDoubt, []float64{float64(len(doubts.With(result.Marks)))}}
 }
 

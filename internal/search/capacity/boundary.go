@@ -79,7 +79,7 @@ func (b *Boundary) unsettled() result.Doubts {
 			continue
 		}
 		s := p.Deciding().Strategy
-		start := s.SLO.Doubts.Where(func(d result.Doubt) bool { return d.Root == result.StartRoot })
+		start := s.SLO.Doubts.Where(func(d result.Doubt) bool { return d.Kind == result.UnsettledStart })
 		if start != nil && (s.Unsettled.Intended || start[0].Effect == result.Voids) {
 			return start
 		}
@@ -114,6 +114,7 @@ func conclude(target result.Target, estimate, b Boundary, err error) *result.Str
 		c.LimitRuns = p.named("above max")
 		c.Memory, c.Footprint = normal.Memory, normal.Strategy.Footprint()
 		c.Failure = p.Deciding().Failure
+		c.Doubts = result.Checks{p.Deciding()}.Doubts()
 	}
 	if p := b.Pass; p != nil {
 		normal := p.Checks[0]

@@ -100,6 +100,7 @@ func (r *runs) compare(o Options, isProvisional bool) *result.Changes {
 	for _, m := range matches {
 		was, is := limitsOf(before, m.was), limitsOf(after, m.is)
 		s := result.StrategyChanges{Name: m.is.Name, After: m.is, Misses: k.misses(was, is), IsCompared: m.isCompared}
+		s.Doubts = m.is.SLO.Doubts
 		if m.isCompared {
 			settings := changedSettings(settingsOf(before, m.was), settingsOf(after, m.is))
 			k.compareSystems(&s, m.was, settings, r.retests)
