@@ -38,7 +38,13 @@ func GitHub(w io.Writer, path string, r *result.Result) error {
 // annotateDoubts writes a notice on the given line of a file for each of the doubts.
 func annotateDoubts(b *strings.Builder, path string, line int, doubts []doc.Line) {
 	for _, l := range doubts {
-		fmt.Fprintf(b, "::notice file=%s,line=%d,title=doubt::%s\n", githubProperty(path), max(1, line), githubText(l.Text))
+		fmt.Fprintf(
+			b,
+			"::notice file=%s,line=%d,title=doubt::%s\n",
+			githubProperty(path),
+			max(1, line),
+			githubText(l.Text),
+		)
 	}
 }
 

@@ -120,7 +120,8 @@ func (all Doubts) Without(kinds ...DoubtKind) Doubts {
 // Has reports whether there is a doubt of the given kind that is about all of the subjects.
 func (all Doubts) Has(kind DoubtKind, subjects ...Ref) bool {
 	return slices.ContainsFunc(all, func(d Doubt) bool {
-		return d.Kind == kind && !slices.ContainsFunc(subjects, func(r Ref) bool { return !slices.Contains(d.Subjects, r) })
+		return d.Kind == kind &&
+			!slices.ContainsFunc(subjects, func(r Ref) bool { return !slices.Contains(d.Subjects, r) })
 	})
 }
 
@@ -164,7 +165,9 @@ func (d *Doubt) IsTestable(root Root) bool {
 // Testable returns the doubts for which [Doubt.IsTestable] holds with one of the roots. It returns nil if the verdict
 // is inconclusive anyway.
 func (o *SLO) Testable(roots ...Root) Doubts {
-	return o.Doubts.Where(func(d Doubt) bool { return o.Verdict != Inconclusive && slices.ContainsFunc(roots, d.IsTestable) })
+	return o.Doubts.Where(
+		func(d Doubt) bool { return o.Verdict != Inconclusive && slices.ContainsFunc(roots, d.IsTestable) },
+	)
 }
 
 // Decide sets the verdict from the thresholds and the doubts.

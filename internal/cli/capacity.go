@@ -195,6 +195,7 @@ func (m *Main) capacity(ctx context.Context, file string, f *capacityFlags) erro
 	q.Jobs, _ = fitJobs(m.budget, q.Jobs, largest)
 	q.Jobs = max(1, q.Jobs) // the search may succeed with a smaller value that does fit
 	q.MaxJobs = m.maxSearchJobs(file, f.quiet, q.Jobs)
+	q.Simulate = m.Simulate
 	if f.question.Cache, err = m.openCache(f.cache); err != nil {
 		return m.fail(err)
 	}

@@ -197,6 +197,7 @@ func (m *Main) review(ctx context.Context, file string, f *reviewFlags) error {
 		return m.fail(err)
 	}
 	f.MaxJobs = m.maxSearchJobs(file, f.quiet, f.Jobs)
+	f.Simulate = m.Simulate
 	start := time.Now()
 	progress := log.New(m.Stderr, text.Key(file)+": ", 0)
 	if f.quiet {

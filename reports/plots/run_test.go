@@ -373,7 +373,9 @@ func TestTitleFollowsTheSLO(t *testing.T) {
 	backlogged := cache
 	backlogged.Overloaded, backlogged.SLO.Verdict = true, result.Fail
 	cutShort := cache
-	cutShort.SLO.Verdict, cutShort.SLO.Doubts = result.Inconclusive, result.Doubts{{Root: result.TimeRoot, Effect: result.Voids}}
+	cutShort.SLO.Verdict, cutShort.SLO.Doubts = result.Inconclusive, result.Doubts{
+		{Root: result.TimeRoot, Effect: result.Voids},
+	}
 	for want, strategies := range map[string][]result.Strategy{
 		"1 of 4 strategies keeps P99 under 2 ms":   {quick, slow, unclear, cutShort},
 		"1 of 3 strategies keeps P99 under 2 ms":   {quick, slow, backlogged},

@@ -71,7 +71,8 @@ func (r *run) describeLimit(g reports.Goal) string {
 			return ""
 		}
 		verdict := limitVerdict(s.Strategy, g)
-		if verdict == result.Pass && (s.IsRefuted() || s.Overloaded || s.SLO.Gaps(result.TimeRoot, result.ChanceRoot) != nil) {
+		if verdict == result.Pass &&
+			(s.IsRefuted() || s.Overloaded || s.SLO.Gaps(result.TimeRoot, result.ChanceRoot) != nil) {
 			verdict = result.Inconclusive
 		}
 		count[verdict]++

@@ -38,7 +38,12 @@ func (r *Run) Resyncs() (all []Resync) {
 		if primary == nil || !n.AwaitsResync(primary) {
 			continue
 		}
-		sync := Resync{Name: r.cl.NodeName(i), IsUp: n.Up(), FillsLinkS: r.timeOfFullLink(primary), Fork: r.pendingFork(primary)}
+		sync := Resync{
+			Name:       r.cl.NodeName(i),
+			IsUp:       n.Up(),
+			FillsLinkS: r.timeOfFullLink(primary),
+			Fork:       r.pendingFork(primary),
+		}
 		for _, rate := range []int64{c.SnapshotRate, r.cl.Config.Network.NodeBandwidth, c.LoadRate} {
 			if rate > 0 {
 				sync.LengthS += float64(primary.SnapshotBytes()) / float64(rate)

@@ -1,6 +1,6 @@
 // Package doubt finds the reasons why a verdict may not hold on a real cluster, and applies them to it.
 //
-// Each kind of [result.Doubt] is one [Rule] in the table in rules.go, from which docs/reference/doubts.md is generated.
+// Each kind of [result.Doubt] is one [Rule] in the table in rules.go, from which those in the reference are generated.
 // A rule's detector reads the settings, a finished run, or the outcome of all seeds. [Detect] calls those that need a
 // run while it is still in memory. [Judge] calls the others, and is the only function that applies doubts to an SLO.
 // Package experiment then settles those about time and chance.

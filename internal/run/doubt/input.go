@@ -49,7 +49,8 @@ func defaultPool(e *Evidence, _ *Limit) []Finding {
 	}
 	isStalled := false
 	for _, m := range e.Outcome.Migrations {
-		isStalled = isStalled || m.SeedsCompleted == 0 && e.Run.Value(result.QuantityOf(metric.ConnectionsMax)) > piledUp
+		isStalled = isStalled ||
+			m.SeedsCompleted == 0 && e.Run.Value(result.QuantityOf(metric.ConnectionsMax)) > piledUp
 	}
 	return append(findIf(isStalled, Finding{Detail: "delay each step of the migration"}),
 		findIf(e.Outcome.Diagnostic(result.Info, rule.MaxClients) != nil, Finding{Detail: "reach maxclients"})...)

@@ -194,7 +194,10 @@ func freeConnections(e *Evidence, _ *Limit) []Finding {
 		add("pipelined connections", "to estimate them with one command at a time on each, set "+
 			"client.pipelined = false, client.pool.keep_open = true and "+timeout)
 	case c.Connections == 0:
-		add("connections without a pool", "set client.connections to the size of the pool, and "+timeout+", for example")
+		add(
+			"connections without a pool",
+			"set client.connections to the size of the pool, and "+timeout+", for example",
+		)
 	case c.Pool.ConnectTimeout == 0:
 		add("connections without a timeout",
 			`set client.pool.connect_timeout to that of your library, such as "2s" for Jedis or "5s" for redis-py`)

@@ -205,7 +205,10 @@ func staleAge(e *Evidence, l *Limit) []Finding {
 		stale := e.Settings.StaleTime(w).Seconds()
 		isLimited := l.Quantity.Metric == metric.StaleAgeMax && l.Quantity.CountsStaleReadsOf(w.Name)
 		mayExceed := isLimited && l.IsExceededBy(1e6*stale) && e.Settings.OverwriteRate(w) > 0
-		return findIf(mayExceed && lifetimes*stale > e.end(), Finding{Detail: text.Span(stale), UntilS: lifetimes * stale})
+		return findIf(
+			mayExceed && lifetimes*stale > e.end(),
+			Finding{Detail: text.Span(stale), UntilS: lifetimes * stale},
+		)
 	})
 }
 

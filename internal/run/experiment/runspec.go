@@ -507,7 +507,8 @@ func (p *runSpec) assemble(seed uint64, dumps []cluster.Dump, f *foresight) (cl 
 		for _, l := range w.LoadsOn(seed, i*workloads.MaxLoads, w.IDs) {
 			d := newDemand(l, s.Workloads[i], splitter)
 			asksToSplit := cmp.Or(s.Workloads[i].Split, client.SplitNone) != client.SplitNone
-			d.Batch.KeepsAtomic = w.Spec.Recording != nil && !asksToSplit && s.Cluster.Kind != scenario.KindClientSharded
+			d.Batch.KeepsAtomic = w.Spec.Recording != nil && !asksToSplit &&
+				s.Cluster.Kind != scenario.KindClientSharded
 			d.KeyLenDelta, d.Pooled = extraKeyBytes(w.Keys()), l.Workers > 0 && p.needsWorkerConnections()
 			d.Cache = cache.Scope{Config: s.Workloads[i].Cache, Keys: w.IDs}
 			c.Workloads = append(c.Workloads, d)

@@ -134,7 +134,10 @@ func (s *settler) runOn(ctx context.Context, i int) (*experiment, error) {
 			return longer, nil
 		}
 		for _, t := range longer.laterPeriods {
-			if longer.judge(t, runs).Verdict == result.Fail { // The whole run dilutes the miss, so it would not show it.
+			if longer.judge(
+				t,
+				runs,
+			).Verdict == result.Fail { // The whole run dilutes the miss, so it would not show it.
 				refute(slo, result.TimeRoot, t.Expr, s.extent(d, 0))
 				return nil, nil
 			}
@@ -159,7 +162,8 @@ func (s *settler) laterLimits(i int, d time.Duration) (all []threshold.Threshold
 	for _, t := range s.scenario.SLOOf(st.Name) {
 		info := t.Quantity.Metric.Info()
 		// The load of a later period may be lower by design.
-		if t.Quantity.HasWindow() || !info.AcceptsWindow() || info.RepeatsRun() || info.Topic == metric.AboutThroughput {
+		if t.Quantity.HasWindow() || !info.AcceptsWindow() || info.RepeatsRun() ||
+			info.Topic == metric.AboutThroughput {
 			continue
 		}
 		for to := end; to > max(st.Settings.Warmup+length, end-mostPeriods*length); to -= length {

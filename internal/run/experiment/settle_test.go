@@ -53,7 +53,11 @@ func TestSettling(t *testing.T) {
 		t.Run(test.name, func(t *testing.T) {
 			t.Parallel()
 			var runs atomic.Int64
-			r := run(t, parse(t, test.text), Options{Settling: test.settling, Checked: func(checker.Coverage) { runs.Add(1) }})
+			r := run(
+				t,
+				parse(t, test.text),
+				Options{Settling: test.settling, Checked: func(checker.Coverage) { runs.Add(1) }},
+			)
 			slo := &r.Strategies[0].SLO
 			if slo.Verdict != test.verdict || slo.IsInDoubt() != test.inDoubt {
 				t.Errorf("got %s with %+v, want %s", slo.Verdict, slo.Doubts, test.verdict)
@@ -75,7 +79,8 @@ workload.job.ttl = "48h"
 event.stall = { at = "5s", do = "stall", node = "primary 0", block_time = "1s" }
 [strategy.postpones]
 workload.job.ttl = "60s"`), Options{})
-	if stalls, postpones := &r.Strategies[0].SLO, &r.Strategies[1].SLO; stalls.Verdict != result.Fail || postpones.IsMet() {
+	if stalls, postpones := &r.Strategies[0].SLO, &r.Strategies[1].SLO; stalls.Verdict != result.Fail ||
+		postpones.IsMet() {
 		t.Errorf("got %s and %s in %v s, want a miss and no pass", stalls.Verdict, postpones.Verdict, r.Duration)
 	}
 }

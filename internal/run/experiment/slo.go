@@ -103,8 +103,13 @@ func (e *experiment) judgeAssertion(t threshold.Threshold, paired [][]*sample) r
 		if !t.IsObjective() { // A lighter load can also be why it fails.
 			l.Verdict = result.Pass
 		}
-		evidence := &doubt.Evidence{Settings: &st.Settings, Invented: e.scenario.Basis.Invented(), Limits: []doubt.Limit{l}}
-		if u := doubt.Judge(evidence).Thresholds[0]; u.VoidedBy == result.InventedInput || u.VoidedBy == result.KeySample {
+		evidence := &doubt.Evidence{
+			Settings: &st.Settings,
+			Invented: e.scenario.Basis.Invented(),
+			Limits:   []doubt.Limit{l},
+		}
+		if u := doubt.Judge(evidence).Thresholds[0]; u.VoidedBy == result.InventedInput ||
+			u.VoidedBy == result.KeySample {
 			judged.Verdict, judged.VoidedBy, judged.Reason = u.Verdict, u.VoidedBy, u.Reason
 		}
 	}

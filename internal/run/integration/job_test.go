@@ -58,7 +58,11 @@ func TestUnfinishedJobDoesNotPass(t *testing.T) {
 		`over = "60s"`, `workers = 1`, `workers = 4; rate_limit = "100/s"`,
 		`workers = 1; pipeline = 500; think_time = "1m"`, `workers = 2; pipeline = 400; from = "2095ms"`,
 	} {
-		if slo := runJob(t, settings).SLO; slo.IsMet() || len(slo.Gaps()) != 1 || slo.Gaps()[0].Subjects[0].Name != "job" {
+		if slo := runJob(
+			t,
+			settings,
+		).SLO; slo.IsMet() || len(slo.Gaps()) != 1 ||
+			slo.Gaps()[0].Subjects[0].Name != "job" {
 			t.Errorf("%s: got %+v, want an unfinished job", settings, slo)
 		}
 	}
