@@ -15,24 +15,25 @@ const doubtLabel = "DOUBT"
 
 // DescribeDoubt returns clauses that say what d is, and how to settle it.
 func DescribeDoubt(d result.Doubt) string {
-	return joinClauses(stateDoubt(d), d.Remedy, suggestExtent(d.Needs))
+	return joinClauses(stateDoubt(d), d.Remedy, suggestExtent(d.Needs, d.Missed))
 }
 
 // stateDoubt says what d is, and what a test of it has shown.
 func stateDoubt(d result.Doubt) string {
 	switch {
-	case d.Missed != "" && d.Needs.Seeds > 0:
-		return d.Message + ": other seeds miss " + d.Missed
-	case d.Missed != "":
-		return d.Message + ": a longer run misses " + d.Missed
+	case d.Missed != nil && d.Needs.Seeds > 0:
+		return d.Message + ": other seeds miss " + d.Missed.Expr + describeMeasured(*d.Missed)
+	case d.Missed != nil:
+		return d.Message + ": a longer run misses " + d.Missed.Expr + describeMeasured(*d.Missed)
 	case d.OutlastsS > 0:
 		return d.Message + ", and that is still so after " + text.Span(d.OutlastsS)
 	}
 	return d.Message
 }
 
-// suggestExtent returns a clause with the flag for x and its cost, or "" if x is zero.
-func suggestExtent(x result.Extent) string {
+// suggestExtent returns a clause with the flag for x and its cost, or "" if x is zero. If that run has missed a
+// limit for one period, it would pass without that limit, so the clause adds it.
+func suggestExtent(x result.Extent, missed *result.Threshold) string {
 	cost := ""
 	if x.CPUS > 0 {
 		cost = " (about " + text.Span(text.Round(max(1, x.CPUS), 1)) + " of CPU time)"
@@ -40,6 +41,8 @@ func suggestExtent(x result.Extent) string {
 	switch {
 	case x.Seeds > 0:
 		return fmt.Sprint("try --seeds ", x.Seeds, cost)
+	case x.DurationS > 0 && missed != nil && missed.AtPeak && missed.Quantity.Window.Job == "":
+		return fmt.Sprintf("try --duration %.0fs --slo %s%s", x.DurationS, text.ShellQuote(missed.Expr), cost)
 	case x.DurationS > 0:
 		return fmt.Sprintf("try --duration %.0fs%s", x.DurationS, cost)
 	case x.CPUS > 0:
@@ -68,15 +71,16 @@ func withVoids(statement string, doubts result.Doubts) string {
 	if statement != "" && messages != nil {
 		statement += ", because "
 	}
-	return joinClauses(statement+strings.Join(messages, ", and "), joinClauses(remedies...), suggestExtent(needs))
+	return joinClauses(statement+strings.Join(messages, ", and "), joinClauses(remedies...), suggestExtent(needs, slo.HiddenMiss()))
 }
 
 // standingDoubts returns the doubts that bear on a verdict without being the reason for it.
 func standingDoubts(slo *result.SLO) result.Doubts {
-	if slo.Verdict == result.Fail {
-		return slo.Doubts.With(result.Voids, result.Marks, result.Informs)
-	}
-	return slo.Doubts.With(result.Marks, result.Informs)
+	return slo.Doubts.Where(func(d result.Doubt) bool {
+		// The longer run that an inconclusive verdict asks for will have doubts about time of its own.
+		isCovered := d.Effect == result.Voids || d.Root == result.TimeRoot && slo.Needs().DurationS > 0
+		return !d.IsMoot && (slo.Verdict == result.Fail || !isCovered)
+	})
 }
 
 // DescribeDoubts returns the [DescribeDoubt] of each doubt.

@@ -132,8 +132,8 @@ func (all Checks) Runs() (runs []PlainRun) {
 	return runs
 }
 
-// Doubts returns the first doubt of each kind in the checks, apart from those that are moot or void a verdict. The first
-// run is the one whose doubts a search tests, so it speaks for the time and the seeds of all in which nothing fails.
+// Doubts returns the first doubt of each kind in the checks, apart from those that are moot or void a verdict.
+// A search tests the doubts of the first run, which speaks for the time and the seeds of the other steady ones.
 func (all Checks) Doubts() (doubts Doubts) {
 	for i, check := range all {
 		isNew := func(d Doubt) bool {

@@ -26,11 +26,12 @@ type Doubt struct {
 
 	// Needs is the experiment that should settle the doubt. It is zero if none would.
 	Needs Extent `json:"needs,omitzero"`
-	// Missed is a limit that the strategy has missed in such an experiment, which refutes its pass.
-	Missed string `json:"missed,omitempty"`
+	// Missed is a limit that the strategy has missed in such an experiment, which refutes its pass. If only a
+	// period of the longer run misses, it has that window and is marked as [Condition.AtPeak].
+	Missed *Threshold `json:"missed,omitempty"`
 	// OutlastsS is the duration of a longer run that was expected to settle the doubt, and has not.
 	OutlastsS float64 `json:"outlasts_s,omitzero"`
-	// IsDeferred means that a search will test the doubt if its strategy leads, so that it must not decide the order.
+	// IsDeferred means that the doubt will be tested if its strategy leads, so that it must not decide the order.
 	IsDeferred bool `json:"-"`
 }
 
@@ -141,7 +142,7 @@ func (o *SLO) Gaps(roots ...Root) Doubts {
 // CannotTell reports whether the verdict is inconclusive because of [SLO.Gaps] with the given roots, so that it says
 // nothing against the strategy. A value near its limit does, and so does a miss in a longer run or in other seeds.
 func (o *SLO) CannotTell(roots ...Root) bool {
-	return o.Verdict == Inconclusive && o.Gaps(roots...) != nil && !o.HidesMiss()
+	return o.Verdict == Inconclusive && o.Gaps(roots...) != nil && o.HiddenMiss() == nil
 }
 
 // NeedsSeeds reports whether the means over the seeds meet the SLO, and only their confidence intervals do not.
@@ -149,9 +150,29 @@ func (o *SLO) NeedsSeeds() bool {
 	return o.Verdict == Inconclusive && o.Distance <= 1 && o.Doubts.With(Voids).Without(WideInterval) == nil
 }
 
-// HidesMiss reports whether a longer run or further seeds have missed the SLO, although the reported runs have not.
-func (o *SLO) HidesMiss() bool {
-	return slices.ContainsFunc(o.Doubts, func(d Doubt) bool { return d.Missed != "" })
+// HiddenMiss returns the limit that a longer run or further seeds have missed, although the reported runs have not.
+// It returns nil if there is none.
+func (o *SLO) HiddenMiss() *Threshold {
+	for _, d := range o.Doubts {
+		if d.Missed != nil {
+			return d.Missed
+		}
+	}
+	return nil
+}
+
+// Deferred returns a copy of the doubts in which those that further runs could settle have [Doubt.IsDeferred].
+func (all Doubts) Deferred() Doubts {
+	all = slices.Clone(all)
+	for i, d := range all {
+		all[i].IsDeferred = d.IsTestable(d.Root)
+	}
+	return all
+}
+
+// Concern reports whether one of the doubts is about the objective with the given expression.
+func (all Doubts) Concern(expr string) bool {
+	return slices.ContainsFunc(all, func(d Doubt) bool { return len(d.Limits) == 0 || slices.Contains(d.Limits, expr) })
 }
 
 // IsInDoubt reports whether the SLO is met, but with a doubt that could change that.

@@ -147,7 +147,7 @@ func (s *Strategy) fillLegacyKeys(d *Doubt) {
 		o.LegacyInvented = Names(d.Subjects)
 	case d.Kind == KeySample:
 		o.LegacySampled = Names(d.Subjects)
-	case d.Effect == Voids && d.Missed == "":
+	case d.Effect == Voids && d.Missed == nil:
 		for _, ref := range d.legacyRefs(unfinishedKinds) {
 			o.LegacyUnfinished = append(o.LegacyUnfinished, ref)
 			a.LegacyUnfinished = append(a.LegacyUnfinished, legacyUnfinished{ref, d.UntilS, d.Harm})

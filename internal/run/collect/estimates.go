@@ -91,25 +91,15 @@ func (r *Run) pendingFork(n *node.Node) time.Duration {
 	return n.MedianForkTime()
 }
 
-// FirstToFill returns the node that is the first to reach maxmemory, and when it does, in seconds since the start of
-// the run. That time may be within the run, and is +Inf if no node fills up.
-func (r *Run) FirstToFill() (name string, at float64) {
-	at = never
+// Turnover returns the node whose evictions are the last to reach their full effect, and when they do, in seconds since
+// the start of the run. The time is 0 if no node fills up within [metric.Horizon].
+func (r *Run) Turnover() (name string, at float64) {
 	for i, p := range r.projections {
-		if p.fullAt <= seconds(r.cl.Span.To) && i < len(r.cl.MemorySamples) { // The projection starts from the end.
-			p.fullAt = seconds(r.cl.Span.To) * shareUntilFull(r.cl.MemorySamples[i])
-		}
-		if p.fullAt < at {
-			name, at = r.cl.NodeName(i), p.fullAt
+		if p.turnedOverAt > at {
+			name, at = r.cl.NodeName(i), p.turnedOverAt
 		}
 	}
 	return name, at
-}
-
-// shareUntilFull returns the share of the samples before the data first comes within 5% of its final size.
-func shareUntilFull(samples []cluster.MemorySample) float64 {
-	isFull := func(s cluster.MemorySample) bool { return 20*s.Data >= 19*samples[len(samples)-1].Data }
-	return ratio(float64(slices.IndexFunc(samples, isFull)), float64(len(samples)))
 }
 
 // AgingReplicas returns the replicas that serve reads although they have applied no writes for a second or more when

@@ -41,17 +41,14 @@ func eventsInWarmup(e *Evidence, l *Limit) (all []Finding) {
 
 func defaultPool(e *Evidence, _ *Limit) []Finding {
 	// A cycle of the event loop serves every connection that has a request, and each step of a migration waits for one.
-	const piledUp = 1000 // connections; they make a cycle last about 10 ms
+	const piledUp = 1000 // waiting requests; they make a cycle last about 10 ms
 	c := &e.Settings.Client
 	isDefault := c.Library == "" && c.Connections == 0 && !c.Pipelined && e.Settings.Proxy.Pods == 0
 	if !isDefault || e.Outcome.OverloadedSeeds == 0 {
 		return nil
 	}
-	isStalled := false
-	for _, m := range e.Outcome.Migrations {
-		isStalled = isStalled ||
-			m.SeedsCompleted == 0 && e.Run.Value(result.QuantityOf(metric.ConnectionsMax)) > piledUp
-	}
+	isUnfinished := func(m result.Migration) bool { return m.Seeds > m.SeedsCompleted }
+	isStalled := slices.ContainsFunc(e.Outcome.Migrations, isUnfinished) && e.Outcome.BusiestNode().QueueMean > piledUp
 	return append(findIf(isStalled, Finding{Detail: "delay each step of the migration"}),
 		findIf(e.Outcome.Diagnostic(result.Info, rule.MaxClients) != nil, Finding{Detail: "reach maxclients"})...)
 }

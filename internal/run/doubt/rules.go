@@ -25,7 +25,7 @@ var (
 	staleness = about("stale reads", metric.AboutStaleness)
 	memory    = about("memory", metric.AboutMemory, metric.AboutContainer)
 	misses    = Class{"hits and misses", func(c result.Condition) bool { return c.Quantity.CountsMisses() }}
-	overload  = Class{"overload", needsToKeepUp}
+	overload  = Class{"overload, latency, errors", feelsOverload}
 	outages   = Class{"outages, errors, latency, lost writes", feelsFailover}
 )
 
@@ -81,14 +81,15 @@ var rules = []Rule{
 		Limits:  on("error rate", metric.ErrorsRate), reads: eachRun, detect: dilutedErrors,
 	},
 	{
-		Kind:    "collection-size",
-		Root:    result.InputRoot,
-		Effect:  result.Marks,
-		Title:   "the size of a collection",
-		When:    "A command visits a whole collection, whose size is not stated.",
-		message: "the cost of {details} in {subjects} depends on the size of the collection, which is assumed to be tiny",
-		remedy:  "set type and elements",
-		detect:  unsizedCollections,
+		Kind:   "collection-size",
+		Root:   result.InputRoot,
+		Effect: result.Marks,
+		Title:  "the size of a collection",
+		When:   "A command visits a whole collection, whose size is not stated.",
+		message: "the cost of {details} in {subjects} depends on the size of the collection, " +
+			"which is assumed to be tiny",
+		remedy: "set type and elements",
+		detect: unsizedCollections,
 	},
 	{
 		Kind: "earlier-data", Root: result.InputRoot, Effect: result.Marks, Title: "the data before a recording",
@@ -177,15 +178,16 @@ var rules = []Rule{
 		Limits:  about("job time", metric.AboutJobs), reads: outcome, detect: unrepeatedWork,
 	},
 	{
-		Kind:    "effects",
-		Root:    result.ModelRoot,
-		Effect:  result.Marks,
-		Title:   "what its commands store",
-		When:    "What a script or a command stores depends on real values, and no size is stated.",
-		message: "{subjects} runs a script or a command such as SUNIONSTORE, whose effect on memory depends on the values",
-		remedy:  "state the size of its keys with elements or stored_size",
-		Limits:  memory,
-		detect:  unknownEffects,
+		Kind:   "effects",
+		Root:   result.ModelRoot,
+		Effect: result.Marks,
+		Title:  "what its commands store",
+		When:   "What a script or a command stores depends on real values, and no size is stated.",
+		message: "{subjects} runs a script or a command such as SUNIONSTORE, " +
+			"whose effect on memory depends on the values",
+		remedy: "state the size of its keys with elements or stored_size",
+		Limits: memory,
+		detect: unknownEffects,
 	},
 	{
 		Kind: "recorded-growth", Root: result.ModelRoot, Effect: result.Marks, Title: "the growth of recorded data",
@@ -301,30 +303,32 @@ var rules = []Rule{
 		Limits:  staleness, reads: eachRun, detect: rareWrites,
 	},
 	{
-		Kind:    "expiry",
-		Root:    result.TimeRoot,
-		Effect:  result.Voids,
-		Title:   "keys that expire together",
-		When:    "Keys expire together after the run. It only marks a pass if they are a job's, not `origin.fill_time`'s.",
+		Kind:   "expiry",
+		Root:   result.TimeRoot,
+		Effect: result.Voids,
+		Title:  "keys that expire together",
+		When: "Keys expire together after the run. " +
+			"It only marks a pass if they are a job's, not `origin.fill_time`'s.",
 		message: "the keys of {subjects} expire together after the run ends, and their readers then miss",
 		Limits:  anyLimit,
 		detect:  laterExpiry,
 	},
 	{
-		Kind:    "slow-expiry",
-		Root:    result.TimeRoot,
-		Effect:  result.Marks,
-		Title:   "the expiry of big keys",
-		When:    "A job's keys expire after the run, and freeing one exceeds a limit.",
-		message: "the keys of {subjects} expire after the run ends, and freeing one takes longer than a limit on latency",
-		Limits:  latency,
-		reads:   eachRun,
-		detect:  slowExpiry,
+		Kind:   "slow-expiry",
+		Root:   result.TimeRoot,
+		Effect: result.Marks,
+		Title:  "the expiry of big keys",
+		When:   "A job's keys expire after the run, and freeing one exceeds a limit.",
+		message: "the keys of {subjects} expire after the run ends, " +
+			"and freeing one takes longer than a limit on latency",
+		Limits: latency,
+		reads:  eachRun,
+		detect: slowExpiry,
 	},
 	{
 		Kind: "eviction", Root: result.TimeRoot, Effect: result.Marks, Title: "later evictions",
-		When:    "A cache fills up in the second half of the run, or later.",
-		message: "{subjects} fills up too late for the run to show how evictions lower the hit ratio",
+		When:    "A cache overflows, but new keys have not yet displaced the old ones.",
+		message: "{subjects} fills up too late for the run to show how far evictions lower the hit ratio",
 		Limits:  misses, reads: eachRun, detect: laterEviction,
 	},
 	{

@@ -59,7 +59,7 @@ func outcomeOf(slo *result.SLO) string {
 	switch {
 	case slo.IsInDoubt():
 		return "marked"
-	case slo.HidesMiss() && slo.Verdict == result.Inconclusive:
+	case slo.HiddenMiss() != nil && slo.Verdict == result.Inconclusive:
 		return "refuted"
 	}
 	return string(slo.Verdict)

@@ -61,7 +61,8 @@ func describeStart(u *result.Unsettled) (message, remedy string) {
 		return "the write buffers start empty, and take " + until + " to fill", remedy
 	case result.QueuesFill:
 		if u.IsEndless {
-			return "jobs arrive faster than their consumers can work, so the backlog would be longer in a longer run", ""
+			return "jobs arrive faster than their consumers can work, " +
+				"so the backlog would be longer in a longer run", ""
 		}
 		return "the job queues start empty, and their backlog takes about " + until + " to build up",
 			fmt.Sprintf(`set warmup and duration to "%gs"`, u.Warmup().Seconds())

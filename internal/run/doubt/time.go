@@ -27,6 +27,11 @@ func observed(begins float64) float64 {
 // needsToKeepUp reports whether c rules out an overload.
 func needsToKeepUp(c result.Condition) bool { return c.Caps(metric.Overloaded) && c.IsExceededBy(1) }
 
+// feelsOverload reports whether even a brief overload can show in c.
+func feelsOverload(c result.Condition) bool {
+	return needsToKeepUp(c) || c.Quantity.IsLatency() || c.Quantity.Topic == metric.AboutErrors
+}
+
 // isExceededByStall reports whether l is a limit on latency that is shorter than the given stall.
 func (l *Limit) isExceededByStall(stall time.Duration) bool {
 	return l.Quantity.IsLatency() && l.IsExceededBy(float64(stall.Microseconds()))
@@ -143,7 +148,7 @@ func laterExpiry(e *Evidence, l *Limit) []Finding {
 		if at == 0 || !s.MissesTogether(w) {
 			return nil
 		}
-		feelsMisses := l.Quantity.CountsMisses() || needsToKeepUp(l.Condition) && s.MayOverloadOrigin(w)
+		feelsMisses := l.Quantity.CountsMisses() || feelsOverload(l.Condition) && s.MayOverloadOrigin(w)
 		return findIf(feelsMisses, Finding{Effect: result.Marks, UntilS: observed((at + w.Pace().Mean()).Seconds())})
 	})
 }
@@ -156,10 +161,9 @@ func slowExpiry(e *Evidence, l *Limit) []Finding {
 }
 
 func laterEviction(e *Evidence, _ *Limit) []Finding {
-	name, fullAt := e.Run.FirstToFill()
-	turnedOver := float64(2 * fullAt) // The hit ratio falls only as the new keys displace the old ones.
-	return findIf(e.Settings.CanEvict() && turnedOver > e.end() && fullAt < metric.Horizon.Seconds(),
-		Finding{Subject: nodeRef(name), UntilS: observed(turnedOver)})
+	name, at := e.Run.Turnover()
+	until := observed(min(at, metric.Horizon.Seconds()))
+	return findIf(e.Settings.CanEvict() && at > e.end(), Finding{Subject: nodeRef(name), UntilS: until})
 }
 
 func expiringPrefill(e *Evidence, l *Limit) []Finding {

@@ -51,6 +51,10 @@ type settler struct {
 // settle returns r, the result of e, with as many of its doubts settled as the budget allows. If there is an error,
 // it returns the result so far.
 func (e *experiment) settle(ctx context.Context, r *result.Result) (*result.Result, error) {
+	isOpen := func(s result.Strategy) bool { return s.SLO.Testable(result.TimeRoot, result.ChanceRoot) != nil }
+	if !slices.ContainsFunc(r.Strategies, isOpen) {
+		return r, nil
+	}
 	s := &settler{experiment: e, outcome: r}
 	for _, p := range e.specs {
 		s.budget += float64(workFactor * p.strategy.Settings.Work() * float64(e.scenario.Seeds))
@@ -68,21 +72,11 @@ func (e *experiment) settle(ctx context.Context, r *result.Result) (*result.Resu
 // verdict, or nil.
 type test func(ctx context.Context, i int) (*experiment, error)
 
-// settleAll tests each strategy that has a doubt with the given root, the cheapest first. Unless the scenario states
+// settleAll tests each strategy that has a doubt with the given root, the best first. Unless the scenario states
 // the given setting, it then adopts the largest experiment that has changed a verdict and fits in the budget.
 func (s *settler) settleAll(ctx context.Context, root result.Root, setting string, test test) error {
-	var open []int
-	for i := range s.specs {
-		if s.slo(i).Testable(root) != nil {
-			open = append(open, i)
-		}
-	}
-	slices.SortFunc(open, func(i, j int) int {
-		return cmp.Or(cmp.Compare(nextDuration(s.slo(i)), nextDuration(s.slo(j))),
-			cmp.Compare(s.specs[i].strategy.Name, s.specs[j].strategy.Name))
-	})
 	var larger []*experiment
-	for _, i := range open {
+	for _, i := range s.inOrderOfRank(root) {
 		e, err := test(ctx, i)
 		if err != nil {
 			return err
@@ -103,6 +97,23 @@ func (s *settler) settleAll(ctx context.Context, root result.Root, setting strin
 		}
 	}
 	return nil
+}
+
+// inOrderOfRank returns the strategies with a doubt of the given root, in the order that they would have without the
+// doubts that can be settled. If the budget runs out, the winner is then still the one that deserves it.
+func (s *settler) inOrderOfRank(root result.Root) (open []int) {
+	ranked := *s.outcome
+	ranked.Strategies = slices.Clone(ranked.Strategies)
+	for i := range ranked.Strategies {
+		ranked.Strategies[i].SLO.Doubts = s.slo(i).Doubts.Deferred()
+		if s.slo(i).Testable(root) != nil {
+			open = append(open, i)
+		}
+	}
+	ranking.Order(&ranked)
+	rank := func(i int) int { return slices.Index(ranked.Order, ranked.Strategies[i].Name) }
+	slices.SortFunc(open, func(i, j int) int { return rank(i) - rank(j) })
+	return open
 }
 
 func (s *settler) slo(i int) *result.SLO { return &s.outcome.Strategies[i].SLO }
@@ -129,48 +140,65 @@ func (s *settler) runOn(ctx context.Context, i int) (*experiment, error) {
 			return nil, err
 		}
 		later, runs := longer.judgeAlone(i, 1)
-		if missed := slices.DeleteFunc(later.With(result.Fail), growsWithTime); len(missed) > 0 {
-			refute(slo, result.TimeRoot, missed[0].Expr, s.extent(d, 0))
+		if missed := laterMisses(slo, &later); len(missed) > 0 {
+			refute(slo, result.TimeRoot, missed[0], s.extent(d, 0))
 			return longer, nil
 		}
-		for _, t := range longer.laterPeriods {
-			if longer.judge(
-				t,
-				runs,
-			).Verdict == result.Fail { // The whole run dilutes the miss, so it would not show it.
-				refute(slo, result.TimeRoot, t.Expr, s.extent(d, 0))
-				return nil, nil
-			}
+		if missed := longer.worstPeriod(runs); missed != nil { // The whole run dilutes it, so it is of no further use.
+			refute(slo, result.TimeRoot, *missed, s.extent(d, 0))
+			return nil, nil
 		}
 		keepPending(slo, &later, s.extent(d, 0), s.extent(growth*d, 0))
 	}
 	return nil, nil
 }
 
-// growsWithTime reports whether t allows some number of things that a longer run naturally has more of.
-func growsWithTime(t result.Threshold) bool {
-	info := t.Quantity.Metric.Info()
-	return info.Unit == metric.Unitless && info.Span != metric.Interval && t.IsUpperBound() && !t.IsExceededBy(1)
+// laterMisses returns the limits that a longer run misses, apart from those that its length alone may explain and that
+// no doubt about time in the first run concerns.
+func laterMisses(first, later *result.SLO) []result.Threshold {
+	aboutTime := first.Doubts.Where(func(d result.Doubt) bool { return d.Root == result.TimeRoot })
+	return slices.DeleteFunc(later.With(result.Fail), func(t result.Threshold) bool {
+		return dependsOnLength(t.Condition) && !aboutTime.Concern(t.Expr)
+	})
 }
 
-// laterLimits repeats the limits of strategy i for the last periods of a run with duration d, which is where a doubt
-// expects the harm. Each is as long as the original run, so that it dilutes the harm no more.
+// dependsOnLength reports whether a longer run of a healthy system can miss c: it limits a count or the maximum
+// latency, or it needs a throughput to which bursts contribute.
+func dependsOnLength(c result.Condition) bool {
+	info := c.Quantity.Metric.Info()
+	isCount := info.Unit == metric.Unitless && info.Span != metric.Interval && c.IsUpperBound() && !c.IsExceededBy(1)
+	return isCount || info.Quantile == 1 || info.Topic == metric.AboutThroughput
+}
+
+// laterLimits repeats the limits that are in doubt about strategy i for each later period of a run with duration d.
+// A period is as long as the original run, so that it dilutes the harm no more, unless that would make too many.
 func (s *settler) laterLimits(i int, d time.Duration) (all []threshold.Threshold) {
-	const mostPeriods = 16
+	const mostPeriods = 64
 	st := &s.specs[i].strategy
-	length, end := st.Settings.Duration, st.Settings.Warmup+d
+	first, end := st.Settings.Warmup+st.Settings.Duration, st.Settings.Warmup+d
+	length := max(st.Settings.Duration, (d / mostPeriods).Round(time.Second))
 	for _, t := range s.scenario.SLOOf(st.Name) {
 		info := t.Quantity.Metric.Info()
-		// The load of a later period may be lower by design.
-		if t.Quantity.HasWindow() || !info.AcceptsWindow() || info.RepeatsRun() ||
-			info.Topic == metric.AboutThroughput {
+		hasPeriods := !t.Quantity.HasWindow() && info.AcceptsWindow() && !info.RepeatsRun()
+		if !hasPeriods || dependsOnLength(t.Condition) || !s.slo(i).Testable(result.TimeRoot).Concern(t.Expr) {
 			continue
 		}
-		for to := end; to > max(st.Settings.Warmup+length, end-mostPeriods*length); to -= length {
-			all = append(all, t.ForPeak(result.Window{From: to - length, To: to}))
+		for to := end; to > first; to -= length {
+			all = append(all, t.ForPeak(result.Window{From: max(st.Settings.Warmup, to-length), To: to}))
 		}
 	}
 	return all
+}
+
+// worstPeriod returns the limit among e.laterPeriods that the runs miss by the most, or nil if they miss none.
+func (e *experiment) worstPeriod(runs [][]*sample) (worst *result.Threshold) {
+	excess := func(t *result.Threshold) result.Number { return max(t.Value/t.Limit, t.Limit/t.Value) }
+	for _, period := range e.laterPeriods {
+		if t := e.judge(period, runs); t.Verdict == result.Fail && (worst == nil || excess(&t) > excess(worst)) {
+			t.Line, worst = 0, &t
+		}
+	}
+	return worst
 }
 
 // keepPending updates the doubts about time in slo, given a later run of the tried extent that has not missed. Those
@@ -221,40 +249,54 @@ func (s *settler) addSeeds(ctx context.Context, i int) (*experiment, error) {
 	case slo.IsMet() && len(missed) == 0: // No seed misses, but they are too few to be sure.
 		return nil, nil
 	case slo.IsMet():
-		refute(slo, result.ChanceRoot, missed[0].Expr, s.extent(0, seeds))
+		refute(slo, result.ChanceRoot, missed[0], s.extent(0, seeds))
 	}
 	return more, nil
 }
 
 // refute voids a pass, because a test of its doubts with the given root has missed a limit.
-func refute(slo *result.SLO, root result.Root, missed string, tried result.Extent) {
+func refute(slo *result.SLO, root result.Root, missed result.Threshold, tried result.Extent) {
 	for j := range slo.Doubts {
 		if d := &slo.Doubts[j]; d.IsTestable(root) && d.Needs.DurationS <= tried.DurationS {
-			d.Effect, d.Missed, d.Needs = result.Voids, missed, tried
+			d.Effect, d.Missed, d.Needs = result.Voids, &missed, tried
 		}
 	}
 	slo.Decide()
 }
 
 // adopt completes the larger experiment e, which tests doubts with the given root, and makes it the current one. It
-// reports false if that exceeds the budget, or if a longer run would dilute the miss of any strategy.
+// reports false if that exceeds the budget, or if the greater length would distort a verdict.
 func (s *settler) adopt(ctx context.Context, e *experiment, root result.Root) (bool, error) {
 	if isDone, err := s.simulate(ctx, e, allStrategies, e.scenario.Seeds); !isDone {
 		return false, err
 	}
 	r := e.result(false)
 	if root == result.TimeRoot {
+		if s.isDistortedBy(r) {
+			return false, nil
+		}
 		for i := range r.Strategies {
-			now, was := &r.Strategies[i].SLO, s.slo(i)
-			if now.Verdict != result.Fail && now.Verdict != was.Verdict {
-				return false, nil
-			}
+			now := &r.Strategies[i].SLO
 			isSettled := func(d result.Doubt) bool { return d.IsTestable(d.Root) && s.hasSettled(i, d.Kind) }
 			now.Doubts = slices.DeleteFunc(now.Doubts, isSettled)
 		}
 	}
 	s.experiment, s.outcome = e, r
 	return true, nil
+}
+
+// isDistortedBy reports whether r, the result of longer runs, changes anything but to show a miss that comes later.
+// It may dilute a miss or the harm of an untested doubt, or miss a limit by its length alone.
+func (s *settler) isDistortedBy(r *result.Result) bool {
+	for i := range r.Strategies {
+		now, was := &r.Strategies[i].SLO, s.slo(i)
+		isSame := now.Verdict == was.Verdict && was.Testable(result.TimeRoot).NotIn(now.Doubts) == nil
+		if !isSame && len(laterMisses(was, now)) == 0 {
+			return true
+		}
+	}
+	agree := func(a, b result.Threshold) bool { return a.Verdict == b.Verdict }
+	return !slices.EqualFunc(r.Assertions, s.outcome.Assertions, agree)
 }
 
 // hasSettled reports whether the runs of strategy i raise a doubt of the given kind, which a test has since removed.

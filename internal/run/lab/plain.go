@@ -150,13 +150,16 @@ func (t *Trial) moreRareCommands() (p patch.Patch) {
 // decimals rounds x to n decimal places, so that the file with the run stays readable.
 func decimals(x float64, n int) float64 { return math.Round(x*math.Pow10(n)) / math.Pow10(n) }
 
-// Lengthened returns t with the duration or the warm-up that its outcome c asks for, if a job has not finished or the
+// Lengthened returns t with the duration or the warm-up that its outcome c asks for, if a doubt about time or the
 // start of the run has decided the verdict. It reports false if neither is so, if a warm-up would not help, or if that
 // is not for the lab to choose: the scenario states it, or has something at a fixed time that it would move out of the
 // measurement.
 func (t Trial) Lengthened(c *result.Check) (Trial, bool) {
 	if needed := c.SLO.Needs().DurationS; needed > 0 && !t.isTimed() {
 		longer := t.Lasting(fromSeconds(needed))
+		if missed := c.SLO.HiddenMiss(); missed != nil && c.SLO.Find(missed.Quantity) == nil { // It is for one period.
+			longer.Limits = append(slices.Clip(t.Limits), threshold.Threshold{Condition: missed.Condition})
+		}
 		_, err := longer.load() // It may exceed the limit on the length of a run.
 		isRare := c.SLO.Gaps().Has(result.RareWrites)
 		return longer, err == nil && (!isRare || longer.Operations() <= longRun)

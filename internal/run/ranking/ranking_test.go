@@ -179,7 +179,8 @@ func TestDecision(t *testing.T) {
 		result.ByWork:    {uses(0.34), doesLess},
 		result.ByVerdict: {uses(2)},
 		result.ByDuration: {uses(0.1), func(s *result.Strategy) {
-			s.SLO.Verdict, s.SLO.Doubts = result.Inconclusive, result.Doubts{{Root: result.TimeRoot, Effect: result.Voids}}
+			s.SLO.Verdict = result.Inconclusive
+			s.SLO.Doubts = result.Doubts{{Root: result.TimeRoot, Effect: result.Voids}}
 		}},
 		result.ByCertainty: {uses(0.9), func(s *result.Strategy) { s.SLO.Verdict = result.Inconclusive }},
 		result.ByHeadroom:  {uses(0.34), hot},

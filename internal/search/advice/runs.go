@@ -150,10 +150,7 @@ func (a *advisor) checkLibrary(c *Candidate) {
 func (c *Candidate) setResult(r *result.Result) {
 	c.Result, c.Settings = new(r.Strategies[0]), c.trial.Settings()
 	c.Result.Name = c.Name
-	c.Result.SLO.Doubts = slices.Clone(c.Result.SLO.Doubts)
-	for i, d := range c.Result.SLO.Doubts {
-		c.Result.SLO.Doubts[i].IsDeferred = d.IsTestable(d.Root) // see [advisor.testDoubts]
-	}
+	c.Result.SLO.Doubts = c.Result.SLO.Doubts.Deferred() // see [advisor.testDoubts]
 	c.Result.Caveats = c.guessedProcesses(c.trial.Written())
 }
 

@@ -155,13 +155,11 @@ func (s *Searcher) Check(ctx context.Context, q Query) (result.Checks, error) {
 				checks, err = s.runSettled(ctx, more)
 			}
 		}
+		if err == nil && all == nil && q.Fidelity == Confirmed {
+			checks, err = s.testDoubts(ctx, next, checks[0])
+		}
 		all = append(all, checks...)
 		if err != nil || !all.Passed() {
-			return all, err
-		}
-	}
-	if q.Fidelity == Confirmed {
-		if all[0], err = s.testDoubts(ctx, trials[0], all[0]); err != nil || !all.Passed() {
 			return all, err
 		}
 	}
@@ -175,17 +173,30 @@ func (s *Searcher) Check(ctx context.Context, q Query) (result.Checks, error) {
 	return all, err
 }
 
-// testDoubts returns c, the outcome of t, with its doubts settled as far as the budget allows.
-func (s *Searcher) testDoubts(ctx context.Context, t lab.Trial, c *result.Check) (*result.Check, error) {
-	t, hasDoubts := t.TestingDoubts(&c.SLO)
+// testDoubts returns c, the outcome of t, with its doubts settled as far as the budget allows. If one of them hides a
+// miss, it returns the outcome of the longer run instead, which has the cause.
+func (s *Searcher) testDoubts(ctx context.Context, t lab.Trial, c *result.Check) (result.Checks, error) {
+	test, hasDoubts := t.TestingDoubts(&c.SLO)
 	if !hasDoubts {
-		return c, nil
+		return result.Checks{c}, nil
 	}
-	checks, err := s.runSettled(ctx, t)
+	tested, err := s.runSettled(ctx, test)
 	if err != nil {
-		return c, lab.UnlessTooLarge(err)
+		return result.Checks{c}, err
 	}
-	return checks[0], nil
+	// A high load must not pass only because its test is too costly, if that of the scenario's load finds a miss.
+	if _, isOpen := t.TestingDoubts(&tested[0].SLO); !isOpen || c.Load <= 1 {
+		return tested, nil
+	}
+	lighter, err := s.runAll(ctx, test.Scaled(1/c.Load))
+	if err != nil || lighter[0].SLO.HiddenMiss() == nil {
+		return tested, err
+	}
+	if longer, helps := t.Lengthened(lighter[0]); helps {
+		return s.runAll(ctx, longer)
+	}
+	tested[0].SLO.Doubts, tested[0].SLO.Verdict = lighter[0].SLO.Doubts, result.Inconclusive
+	return tested, nil
 }
 
 // runSettled simulates t. If that is too short for a verdict, it repeats t for longer; see [lab.Trial.Lengthened].
@@ -194,7 +205,7 @@ func (s *Searcher) runSettled(ctx context.Context, t lab.Trial) (result.Checks, 
 	checks, err := s.runAll(ctx, t)
 	for i := 0; i < repeats && err == nil; i++ {
 		longer, helps := t.Lengthened(checks[0])
-		if !helps || checks[0].SLO.HidesMiss() || longer.Operations() > s.Lab.Budget {
+		if !helps || longer.Operations() > s.Lab.Budget {
 			break
 		}
 		t = longer

@@ -36,7 +36,7 @@ func limitsOf(r *result.Result, s *result.Strategy) limits {
 // misses returns everything that keeps the later version from passing. A miss is new unless the earlier version has it
 // on its own question, and the later version is no worse.
 func (k *comparer) misses(was, is limits) (all []result.Miss) {
-	if m, ok := missOfSLO(was.outcome, is.outcome); ok {
+	if m, ok := k.missOfSLO(was.outcome, is.outcome); ok {
 		all = append(all, m)
 	}
 	for _, t := range is.thresholds {
@@ -84,16 +84,31 @@ func (k *comparer) worseAllowedMiss(m match, asked result.Asked) []result.Change
 }
 
 // missOfSLO returns a miss that has no threshold: a doubt that voids the whole SLO, or an unconfirmed expect = "miss".
-func missOfSLO(was, is *result.Strategy) (m result.Miss, ok bool) {
+func (k *comparer) missOfSLO(was, is *result.Strategy) (m result.Miss, ok bool) {
 	switch gaps := is.SLO.Gaps(result.TimeRoot, result.ChanceRoot); {
 	case is.Expect == result.ExpectMiss && is.Outcome() != result.Pass:
 		return result.Miss{Verdict: is.Outcome(), Doubts: is.SLO.Doubts.With(result.Voids),
 			IsNew: was == nil || was.Outcome() != is.Outcome()}, true
 	case is.Expect == result.ExpectPass && gaps != nil:
-		isNew := was == nil || gaps.NotIn(was.SLO.Gaps()) != nil
+		isNew := was == nil || slices.ContainsFunc(gaps, func(d result.Doubt) bool { return k.isNewGap(&was.SLO, d) })
 		return result.Miss{Verdict: result.Inconclusive, Doubts: gaps, IsNew: isNew}, true
 	}
 	return m, false
+}
+
+// isNewGap reports whether the earlier version lacks the doubt d, which voids the later one, or hides a lesser miss.
+func (k *comparer) isNewGap(was *result.SLO, d result.Doubt) bool {
+	before, after := was.HiddenMiss(), d.Missed
+	switch {
+	case after == nil:
+		return !was.Gaps().Has(d.Kind, d.Subjects...)
+	case before == nil: // If it misses anyway, its doubts have not been tested.
+		return was.Verdict != result.Fail || d.Root == result.TimeRoot && !was.Doubts.Has(d.Kind)
+	case before.AtPeak != after.AtPeak: // A miss of the whole run is worse than that of one period.
+		return before.AtPeak
+	}
+	return before.Quantity.Metric != after.Quantity.Metric ||
+		k.further(after.Condition, []float64{float64(before.Value)}, []float64{float64(after.Value)}) != result.IsSame
 }
 
 // valuesOf returns the values by which to tell how far s misses t.

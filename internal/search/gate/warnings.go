@@ -106,11 +106,14 @@ func incomparableMetrics(metrics []result.MetricChange) (all []result.ChangeWarn
 	return all
 }
 
-// newDoubts returns a warning for each kind of doubt that marks the pass of a strategy only in its later version. The
-// earlier one is nil if the strategy is new.
+// newDoubts returns a warning for each kind of doubt that marks the pass of a strategy only in its later version, or
+// for more workloads. The earlier one is nil if the strategy is new.
 func newDoubts(was, is *result.Strategy) (all []result.ChangeWarning) {
 	for _, d := range is.SLO.Doubts.With(result.Marks) {
-		if is.SLO.IsMet() && (was == nil || !was.SLO.Doubts.Has(d.Kind)) {
+		covers := func(old result.Doubt) bool { // Count the workloads, because they may have been renamed.
+			return old.Kind == d.Kind && (len(d.Subjects) <= len(old.Subjects) || d.Subjects[0].Kind != result.WorkloadRef)
+		}
+		if is.SLO.IsMet() && (was == nil || !slices.ContainsFunc(was.SLO.Doubts, covers)) {
 			all = append(all, result.ChangeWarning{Kind: result.DoubtAdded, Subject: string(d.Kind)})
 		}
 	}
