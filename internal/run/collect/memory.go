@@ -53,7 +53,8 @@ type projection struct {
 	// Seconds since the start of the run until the data reaches maxmemory, and until the part that cannot be
 	// evicted does. They are +Inf if that never happens.
 	fullAt, rejectsAt float64
-	// when new keys have displaced all of maxmemory, or most of what they ever will; 0 if the data fits
+	// when new keys have displaced most of what they ever will, or three times maxmemory, after which even random
+	// eviction leaves only 5% of the old keys; 0 if the data fits
 	turnedOverAt float64
 	// Keys that must be kept but that the policy can evict, and those of them that cannot fit at the horizon.
 	atRisk, displaced float64
@@ -80,7 +81,7 @@ func (r *Run) project() []projection {
 		if excess := p.needed + o.Table - limit; excess > 0 {
 			p.turnedOverAt = firstTime(func(seconds float64) bool {
 				needed, _ := o.Needed(seconds, growth)
-				return needed+o.Table > limit+min(limit, float64(0.9*excess))
+				return needed+o.Table > limit+min(float64(3*limit), float64(0.9*excess))
 			})
 		}
 		p.rejectsAt = firstTime(func(seconds float64) bool {

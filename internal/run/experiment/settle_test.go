@@ -5,6 +5,7 @@ import (
 	"sync/atomic"
 	"testing"
 
+	"hotslot/internal/testutil/tier"
 	"hotslot/result"
 	"hotslot/sim/checker"
 )
@@ -90,5 +91,34 @@ workload.job.ttl = "60s"`), Options{})
 	if stalls, postpones := &r.Strategies[0].SLO, &r.Strategies[1].SLO; stalls.Verdict != result.Fail ||
 		postpones.IsMet() {
 		t.Errorf("got %s and %s in %v s, want a miss and no pass", stalls.Verdict, postpones.Verdict, r.Duration)
+	}
+}
+
+// The keys of the job miss once, which is a fifth of the reads in 10 s but only 5% of those in 40 s.
+func TestLongerRunDoesNotDiluteAnAssertion(t *testing.T) {
+	r := run(t, parse(t, "slo = ['p99 < 200ms']\n"+stampede+`[strategy.postpones]
+[strategy.absorbs]
+workload.job.ttl = "1s"
+origin.concurrency = 40
+[assertions]
+absorbs = ["hit_rate > 90%"]`), Options{})
+	if got := r.Assertions[0]; got.Verdict != result.Fail {
+		t.Errorf("got %s at %v in %v s, want a failure", got.Verdict, got.Value, r.Duration)
+	}
+}
+
+// The budget covers one test of the doubt that both fixes have, and it must go to the cheaper fix.
+func TestBestStrategyIsSettledFirst(t *testing.T) {
+	tier.Slow(t)
+	r := run(t, parse(t, "slo = ['p99 < 5ms', 'hit_rate > 50%']\n"+strings.Replace(stampede, "30s", "5h", 1)+`
+[strategy.baseline]
+network.latency = "20ms"
+[strategy.add-shards]
+cluster.primaries = 6
+origin = { query_time = "1ms", ttl = "24h" }
+[strategy.free]
+origin = { query_time = "1ms", ttl = "24h" }`), Options{})
+	if r.Order[1] != "free" || r.Strategy("free").SLO.IsInDoubt() || !r.Strategy("add-shards").SLO.IsInDoubt() {
+		t.Errorf("got the order %v, and %+v for free", r.Order, r.Strategy("free").SLO.Doubts)
 	}
 }

@@ -156,7 +156,7 @@ func decimals(x float64, n int) float64 { return math.Round(x*math.Pow10(n)) / m
 // measurement.
 func (t Trial) Lengthened(c *result.Check) (Trial, bool) {
 	if needed := c.SLO.Needs().DurationS; needed > 0 && !t.isTimed() {
-		longer := t.Lasting(fromSeconds(needed))
+		longer := t.Lasting(max(t.forecast.Duration, fromSeconds(needed)))
 		if missed := c.SLO.HiddenMiss(); missed != nil && c.SLO.Find(missed.Quantity) == nil { // It is for one period.
 			longer.Limits = append(slices.Clip(t.Limits), threshold.Threshold{Condition: missed.Condition})
 		}

@@ -32,6 +32,8 @@ type Searcher struct {
 	Lab *lab.Lab
 
 	scenario *scenario.Scenario
+	// refuted is the last run in which a doubt has hidden a miss, or nil. The later runs last long enough to show it.
+	refuted *result.Check
 }
 
 // NewSearcher returns a Searcher for s.
@@ -126,6 +128,11 @@ func (s *Searcher) Check(ctx context.Context, q Query) (result.Checks, error) {
 		return s.runAll(ctx, short)
 	}
 	trials := []lab.Trial{withHeadroom(normal, q.Headroom)}
+	if s.refuted != nil {
+		if longer, helps := trials[0].Lengthened(s.refuted); helps {
+			trials[0] = longer
+		}
+	}
 	if q.Fidelity == Normal {
 		return s.runSettled(ctx, trials[0])
 	}
@@ -240,6 +247,9 @@ func (s *Searcher) runAll(ctx context.Context, trials ...lab.Trial) (checks resu
 		// A light or a short run may well be empty, but one at the scenario's load would pass without proving anything.
 		if c.Load >= 1 && c.Kind != result.ShortRun && len(t.Settings().Workloads) > 0 && c.Strategy.NoOperations() {
 			return nil, fmt.Errorf("strategy %s: %w", c.Run.Base, ErrNoOperations)
+		}
+		if c.SLO.HiddenMiss() != nil {
+			s.refuted = c
 		}
 		checks = append(checks, c)
 	}
