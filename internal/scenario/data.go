@@ -139,6 +139,7 @@ func (s *Settings) callsOf(w user) (all []callRate) {
 // A keyTraffic totals the commands on some keys, per second.
 type keyTraffic struct {
 	reads, creates, deletes float64
+	lookups                 float64 // commands that count as a hit or a miss
 	overwrites, expires     float64 // writes that remove the TTL, and commands that set one on an existing key
 	adds, elements          float64 // commands that add elements, and the elements that they add
 	resets                  float64 // commands that delete or replace a value
@@ -174,6 +175,9 @@ func (t *keyTraffic) add(w *Workload, c callRate, size float64) {
 	}
 	if c.ReturnsValues() {
 		t.reads += c.rate
+	}
+	if c.LooksUp() {
+		t.lookups += c.rate
 	}
 	count := c.Count(w.CountOf(c.Command))
 	if c.Complexity() == wire.Trimming {

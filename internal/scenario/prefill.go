@@ -25,7 +25,7 @@ type Prefill struct {
 func (s *Settings) Surpluses() (all []Surplus, reads float64) {
 	ranges := s.KeyRanges()
 	for _, r := range ranges {
-		reads += s.trafficOf(r.group...).reads
+		reads += s.trafficOf(r.group...).lookups
 		set := s.keySet(r.group)
 		if set.Settles || set.Stated < 1 || s.Origin.Enabled() || slices.ContainsFunc(r.group, s.decidesItsKeys) {
 			continue
@@ -39,7 +39,7 @@ func (s *Settings) Surpluses() (all []Surplus, reads float64) {
 			if t.creates == 0 {
 				prefills = append(prefills, s.settledWriters(w, ranges)...)
 			}
-			hits := s.trafficOf(w).reads * (1 - alive) * untouched
+			hits := s.trafficOf(w).lookups * (1 - alive) * untouched
 			if hits > 0 && (t.creates > 0 || len(prefills) > 1) {
 				all = append(all, Surplus{w.Name, hits, prefills})
 			}
