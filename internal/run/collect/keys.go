@@ -181,6 +181,17 @@ func (r *Run) WipesKeySet(i int) bool {
 	return false
 }
 
+// FlushesKeySet reports whether FLUSHALL has deleted some key of key set i.
+func (r *Run) FlushesKeySet(i int) bool {
+	set := &r.cl.Config.KeySets[i]
+	for key := set.First; key < set.End; key++ {
+		if r.cl.Index.WasFlushed(key) {
+			return true
+		}
+	}
+	return false
+}
+
 // isWiped reports whether a restart or FLUSHALL has erased key from the data that the cluster ends up serving, or
 // whether its slot is served by a node that never had it. That leaves out the last writes, which any failover loses.
 // A copy on a replica lasts only until the next resync.

@@ -103,13 +103,14 @@ func initialKeys(e *Evidence, l *Limit) (all []Finding) {
 }
 
 func unknownPurposes(e *Evidence, l *Limit) (all []Finding) {
-	if l.IsDefault {
-		return nil
+	effect, loses := result.Voids, e.Run.WipesKeySet
+	if l.IsDefault || l.Quantity.Metric != metric.KeysWiped {
+		effect, loses = result.Informs, e.Run.FlushesKeySet
 	}
 	hasPurpose := func(u workloads.User) bool { return e.Settings.Workloads[u.Index].Purpose != "" }
 	for i, r := range e.Settings.KeyRanges() {
-		if !slices.ContainsFunc(r.Users, hasPurpose) && e.Run.WipesKeySet(i) {
-			all = append(all, Finding{Subject: workloadRef(r.Contents.Name)})
+		if !slices.ContainsFunc(r.Users, hasPurpose) && loses(i) {
+			all = append(all, Finding{Subject: workloadRef(r.Contents.Name), Effect: effect})
 		}
 	}
 	return all

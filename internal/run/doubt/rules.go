@@ -108,10 +108,12 @@ var rules = []Rule{
 	},
 	{
 		Kind: "unknown-purpose", Root: result.InputRoot, Effect: result.Voids, Title: "wiped keys without a purpose",
-		When:    "A stated limit on `keys.wiped` leaves out keys that were wiped, because they have no `purpose`.",
+		When: "A stated limit on `keys.wiped` leaves out keys that were wiped, because they have no `purpose`. " +
+			"Without such a limit, it only informs of those that FLUSHALL deletes.",
 		message: "keys of {subjects} are wiped, but count only if their purpose requires that they are kept",
 		remedy:  "set purpose",
-		Limits:  on("wiped keys", metric.KeysWiped), reads: eachRun, detect: unknownPurposes,
+		Limits:  on("wiped keys, lost writes", metric.KeysWiped, metric.LostWrites),
+		reads:   eachRun, detect: unknownPurposes,
 	},
 	{
 		Kind: "smaller-migration", Root: result.InputRoot, Effect: result.Marks, Title: "the data that it migrates",
