@@ -58,7 +58,7 @@ func (recordedKind) prepare(w *Workload, primaries int, cache *Cache) (err error
 // assumptions returns what s says about the data from before its recording.
 func (s *Spec) assumptions() recording.Assumptions {
 	return recording.Assumptions{ValueBytes: uint32(s.ValueSize), StoredBytes: uint32(s.StoredSize),
-		Elements: uint32(s.Elements), IsStated: s.StatesSize, Grows: s.Grows}
+		Elements: uint32(s.Elements), Grows: s.Grows}
 }
 
 // Recorded returns what a key of a recording holds at the start of a run.

@@ -59,7 +59,6 @@ type Spec struct {
 	ValueSizes       []SizeShare      `toml:"value_sizes" about:"weighted value sizes, such as [{ bytes = \"100B\", bytes_max = \"1KB\", weight = 9 }]"`
 	StoredSize       int64            `toml:"stored_size" unit:"bytes" range:"0 to 4294966272" about:"total stored size of each key, for commands that read or write only part of the value"`
 	Elements         int              `toml:"elements" range:"0 to 4294967295" about:"makes each key a collection with this many elements, under 4 GiB in total; 0 means a string"`
-	StatesSize       bool             // the scenario or a preset gives the size of the values
 	Type             string           `toml:"type" choices:"hash, list, set, zset, stream" about:"collection type, hash by default; lists and streams grow and shrink unless grows is false, and may start empty"`
 	Grows            *bool            `toml:"grows" about:"whether commands change the length of values; by default, a hash, set or zset changes only if it starts empty or loses members"`
 	DistinctIntegers int              `toml:"distinct_integers" advanced:"true" range:"0 to 10000" about:"makes values integers with this many distinct values, so that nodes can use shared integer objects"`

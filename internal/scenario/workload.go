@@ -62,6 +62,13 @@ func (b *binder) workloads(v *value, all *[]Workload) {
 	}
 }
 
+// StatesEarlierData reports whether the settings of w decide the size of the collections from before its recording.
+// Their length is not enough if the recording overrules a stated value_size.
+func (w *Workload) StatesEarlierData() bool {
+	isDefault := w.ValueSize == schema.DefaultFor[workloadTable](string(w.Kind)).ValueSize
+	return w.StoredSize > 0 || w.Elements > 0 && (isDefault || !w.Recording.HasElementsBelow(uint32(w.ValueSize)))
+}
+
 func (b *binder) workload(name string, v *value) Workload {
 	t := v.table()
 	preset, _ := workloads.LookupPreset(t.text("preset"))

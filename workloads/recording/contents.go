@@ -15,7 +15,6 @@ type Assumptions struct {
 	ValueBytes  uint32 // size of a value or an element that the recording does not show
 	Elements    uint32 // initial length of every collection, or 0 to infer it
 	StoredBytes uint32 // initial size of every key that changes its size, or 0 to infer it
-	IsStated    bool   // the sizes are not just defaults
 	// Grows is true if every member that a write names is new, false if no key changes its size, and nil if the
 	// recording decides.
 	Grows *bool
@@ -38,7 +37,6 @@ type usage struct {
 	life     lifetime
 	size     uint32       // of the first known value or element, or unknownSize
 	existing uint32       // elements that reads have asked for before the first write; 1 for a string
-	asked    uint32       // likewise, but until the key is replaced
 	typedBy  wire.Command // the first command that needs a type, if isTyped
 
 	isUsed     bool
@@ -91,9 +89,6 @@ func (r *Recording) observe(e *entry, keys []int) {
 		isTarget := c.Creates() && (i > 0 || !c.Moves())
 		u.life.update(e, isTarget)
 		isRead := !isTarget && (c.ReturnsValues() || c.Moves() || inspects(c))
-		if isRead && !u.isReplaced {
-			u.asked = max(u.asked, e.elements())
-		}
 		if isRead && !u.isWritten {
 			u.existing = max(u.existing, e.elements())
 		} else if !u.isWritten && u.existing > 0 && c.Adds() { // An application reads as much as it writes.
@@ -178,23 +173,19 @@ func (u *usage) initial(a *Assumptions) Contents {
 	if c.Bytes == unknownSize {
 		c.Bytes = a.ValueBytes
 	}
-	existing, stated := u.existing, max(c.Bytes, a.ValueBytes)
-	if c.Resizes && a.IsStated { // The size describes what reads find, even if a write happens to come first.
-		existing, c.Bytes = max(existing, u.asked), stated
-	}
 	switch {
 	case c.Type == "string":
-		if c.Resizes && existing == 0 {
+		if c.Resizes && u.existing == 0 {
 			c.Bytes = 0
 		}
 	case u.isSized:
 		c.Elements = a.Elements
 	case a.Elements > 0:
-		c.Elements, c.Bytes = a.Elements, product(a.Elements, stated)
+		c.Elements, c.Bytes = a.Elements, product(a.Elements, c.Bytes)
 	case c.Resizes && a.StoredBytes > 0:
-		c.Elements = max(1, a.StoredBytes/max(1, stated))
+		c.Elements = max(1, a.StoredBytes/max(1, c.Bytes))
 	case c.Resizes:
-		c.Elements, c.Bytes = existing, product(existing, c.Bytes)
+		c.Elements, c.Bytes = u.existing, product(u.existing, c.Bytes)
 	}
 	if c.Resizes {
 		c.Bytes = max(c.Bytes, a.StoredBytes)
@@ -228,6 +219,13 @@ func (r *Recording) ContentsAt(at time.Duration, a Assumptions) (func(key int) C
 		c.IsMissing = c.Resizes && c.Elements == 0 && c.Bytes == 0 || !c.Resizes && r.usage[key].isResult && at == 0
 		return c
 	}, p.err
+}
+
+// HasElementsBelow reports whether the recording shows elements of less than the given size in some collection.
+func (r *Recording) HasElementsBelow(bytes uint32) bool {
+	return slices.ContainsFunc(r.usage, func(u usage) bool {
+		return u.grows && u.valueType() != "string" && u.size != unknownSize && u.size < bytes
+	})
 }
 
 // HasEndlessKey reports whether some key is [Contents.IsEndless].

@@ -95,7 +95,7 @@ var rules = []Rule{
 		Kind: "earlier-data", Root: result.InputRoot, Effect: result.Marks, Title: "the data before a recording",
 		When:    "A recording reads keys that it has not written in full, and their size is not stated.",
 		message: "the keys of {subjects} hold only what the recording shows",
-		remedy:  "if they had more before, set elements or stored_size",
+		remedy:  "if they had more before, set stored_size, or elements if those are as large as the recorded ones",
 		detect:  earlierData,
 	},
 	{
