@@ -61,6 +61,15 @@ func (s *Spec) assumptions() recording.Assumptions {
 		Elements: uint32(s.Elements), Grows: s.Grows}
 }
 
+// RecordedGrowth returns [recording.Recording.Growth] at the pace of the replay.
+func (s *Spec) RecordedGrowth(horizon time.Duration) func(key int) recording.Growth {
+	speed := s.speed()
+	if s.Rate > 0 {
+		speed = s.Rate * s.Recording.Length.Seconds() / float64(s.Recording.Commands)
+	}
+	return s.Recording.Growth(s.assumptions(), speed, horizon)
+}
+
 // Recorded returns what a key of a recording holds at the start of a run.
 func (w *Workload) Recorded(key int) recording.Contents {
 	c := w.recorded(key)

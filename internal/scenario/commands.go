@@ -310,11 +310,6 @@ func (w *Workload) Resizes() bool {
 	return *w.Grows && w.collectionType() != ""
 }
 
-// Projects reports whether the growth of some keys in the recording of w is taken to go on after the run.
-func (w *Workload) Projects(c recording.Class) bool {
-	return *cmp.Or(w.Grows, new(c.IsEndless || w.isSequence() && c.Type == w.Type))
-}
-
 // maxLCSBytes is the longest value for which the table of LCS fits in proto-max-bulk-len.
 const maxLCSBytes = 11_585
 

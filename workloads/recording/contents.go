@@ -37,6 +37,7 @@ type usage struct {
 	life     lifetime
 	size     uint32       // of the first known value or element, or unknownSize
 	existing uint32       // elements that reads have asked for before the first write; 1 for a string
+	trimmed  uint32       // the greatest length to which a command trims it, or 0
 	typedBy  wire.Command // the first command that needs a type, if isTyped
 
 	isUsed     bool
@@ -100,6 +101,9 @@ func (r *Recording) observe(e *entry, keys []int) {
 		u.appends = u.appends || c.Appends() || c.Adds() && isSequence(c.ValueType())
 		u.shrinks = u.shrinks || c.Shrinks()
 		u.isBounded = u.isBounded || c.Deletes() || c.Overwrites() || c.Trims() && e.count > 0 || e.ttl > 0
+		if c.Trims() {
+			u.trimmed = max(u.trimmed, e.count)
+		}
 		u.isSized = u.isSized || c.Syntax().Value == wire.ValueStored && e.value != unknownSize
 	}
 }

@@ -29,6 +29,7 @@ import (
 	"os"
 	"slices"
 	"strings"
+	"sync"
 	"time"
 
 	"hotslot/sim/slots"
@@ -61,15 +62,14 @@ type Recording struct {
 	HasTTL        bool              // at least one command sets a TTL
 	// ReadsEarlierData reports whether the size of some reply depends on data from before the recording.
 	ReadsEarlierData bool
-	AddsKeys         bool    // the number of keys that it has written and not removed is still rising at its end
-	Growing          []Class // the keys whose total size is still rising at its end
 	CrossSlot        CrossSlot
 
 	file   lineReader // positioned before the first line
 	header []byte
 	known  commands
 	keys   keyTable
-	usage  []usage // by key
+	usage  []usage  // by key
+	peaks  sync.Map // caches [Recording.peakSizes]
 }
 
 // CrossSlot describes the transactions that a cluster would reject, because their keys are in different slots.
@@ -155,9 +155,6 @@ func ReadFS(
 		return nil, err
 	}
 	if err := r.scan(); err != nil {
-		return nil, err
-	}
-	if err := r.findGrowth(); err != nil {
 		return nil, err
 	}
 	return r, nil

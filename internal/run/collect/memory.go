@@ -5,9 +5,12 @@ import (
 	"iter"
 	"math"
 	"slices"
+	"strings"
 
 	"hotslot/internal/metric"
+	"hotslot/result"
 	"hotslot/sim/cluster"
+	"hotslot/sim/slots"
 	"hotslot/sim/wire"
 )
 
@@ -90,6 +93,60 @@ func (r *Run) project() []projection {
 		})
 	}
 	return all
+}
+
+// RecordedGrowth holds the bytes that a recording could add to a primary within [metric.Horizon], beyond its
+// projection.
+type RecordedGrowth struct {
+	Keys    float64 // new ones
+	Bounded float64 // in values that are not projected
+	Missed  float64 // in values that are, but that did not grow steadily until the end of the run
+}
+
+// Bytes returns the total of g.
+func (g RecordedGrowth) Bytes() float64 { return g.Keys + g.Bounded + g.Missed }
+
+// RecordedGrowth returns the growth of each node by workload i, which must have a recording.
+func (r *Run) RecordedGrowth(i int) []RecordedGrowth {
+	w, all := &r.clients.workloads[i], make([]RecordedGrowth, len(r.cl.Nodes))
+	growthOf := w.Spec.RecordedGrowth(metric.Horizon)
+	for index, key := range w.IDs.All {
+		owner := r.keys.owners.final[r.cl.Keys.Slots[key]]
+		if owner == slots.None {
+			continue
+		}
+		g, total := growthOf(index), &all[owner]
+		total.Keys += g.Keys
+		if r.cl.Keys.Bounded.Has(key) {
+			total.Bounded += g.Value
+		} else {
+			total.Missed += g.Value
+		}
+	}
+	for node, g := range all {
+		projected := max(0, r.NeededMemory(node)-r.nodes.memory(node))
+		all[node] = RecordedGrowth{max(0, g.Keys), max(0, g.Bounded), max(0, g.Missed-projected)}
+	}
+	return all
+}
+
+// ValueWithGrowth estimates q, which is about memory, if node i needs more bytes at [metric.Horizon] than projected.
+func (r *Run) ValueWithGrowth(q result.Quantity, i int, bytes float64) float64 {
+	c, value := &r.cl.Config, r.Value(q)
+	limit, needed := cmp.Or(float64(c.Node.Maxmemory), math.Inf(1)), r.NeededMemory(i)+bytes
+	switch used, today := min(needed, limit), r.nodes.memory(i); {
+	case q.Metric == metric.MemoryMax:
+		return max(value, used)
+	case q.Metric == metric.MemoryUtilizationMax:
+		return max(value, used/limit)
+	case q.Metric == metric.MemoryNeeded:
+		return max(value, needed/limit)
+	case q.Metric == metric.MemoryContainerMax:
+		return value + ratio(max(0, used-r.dataOn(i)), float64(c.MemoryLimit))
+	case q.Metric == metric.MemoryTimeToFull && !strings.HasPrefix(c.Node.MaxmemoryPolicy, "allkeys-"):
+		return min(value, float64(metric.Horizon.Microseconds())*max(0, limit-today)/max(1, needed-today))
+	}
+	return value
 }
 
 // firstTime returns the seconds from which a condition holds, or +Inf if that takes more than ten years.

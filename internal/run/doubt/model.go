@@ -112,21 +112,30 @@ func unknownEffects(e *Evidence, _ *Limit) []Finding {
 	return e.workloadsWhere((*scenario.Workload).HasUnknownEffects)
 }
 
-func recordedGrowth(e *Evidence, _ *Limit) []Finding {
-	s := e.Settings
-	return e.eachWorkload(func(_ int, w *scenario.Workload) (all []Finding) {
-		if w.Recording == nil || w.Grows != nil && !*w.Grows {
+func recordedGrowth(e *Evidence, l *Limit) []Finding {
+	if l.Quantity.HasWindow() {
+		return nil
+	}
+	added := map[int]float64{} // by node, for the workloads so far
+	return e.eachWorkload(func(i int, w *scenario.Workload) (all []Finding) {
+		if w.Recording == nil {
 			return nil
 		}
-		add := func(applies bool, remedy string) { all = append(all, findIf(applies, Finding{Detail: remedy})...) }
-		// A projection needs growth in the last tenth of the run, at half of the usual rate or more.
-		endsEarly := !w.Loop && w.ReplayEnd() < s.Warmup+s.Duration-s.Duration/20
-		for _, class := range w.Recording.Growing {
-			add(!w.Projects(class), "set grows = true")
-			add(endsEarly, "end the run before the recording does")
+		for node, g := range e.Run.RecordedGrowth(i) {
+			added[node] += g.Bytes()
+			if g.Bytes() == 0 || !l.IsExceededBy(e.Run.ValueWithGrowth(l.Quantity, node, added[node])) {
+				continue
+			}
+			remedy := `write the new keys in a workload with kind = "keys", popularity = "sequential", ` +
+				"prefill = 0 and a count that lasts for a day"
+			switch max(g.Keys, g.Bounded, g.Missed) {
+			case g.Bounded:
+				remedy = "set grows = true"
+			case g.Missed:
+				remedy = "set loop = true and a longer duration"
+			}
+			all = appendNew(all, Finding{Detail: remedy})
 		}
-		add(w.Recording.AddsKeys, `write the new keys in a workload with kind = "keys", popularity = "sequential", `+
-			"prefill = 0 and a count that lasts for a day")
 		return all
 	})
 }

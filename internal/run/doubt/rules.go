@@ -193,10 +193,11 @@ var rules = []Rule{
 	},
 	{
 		Kind: "recorded-growth", Root: result.ModelRoot, Effect: result.Marks, Title: "the growth of recorded data",
-		When:    "A recording still adds keys or elements at its end, and their memory is not projected.",
-		message: "the data of {subjects} is still growing when its recording ends, and its memory is not projected",
-		remedy:  "if the growth goes on, {details}; if not, set grows = false",
-		Limits:  memory, detect: recordedGrowth,
+		When: "The growth in the second half of a recording is not projected, and would break a limit if it went on " +
+			"for 24 hours, or until new keys expire and collections are trimmed.",
+		message: "the data of {subjects} grows fast enough to break a limit, but its memory is not projected",
+		remedy:  "if the growth goes on, {details}",
+		Limits:  memory, reads: eachRun, detect: recordedGrowth,
 	},
 	{
 		Kind: "recorded-fork", Root: result.ModelRoot, Effect: result.Marks, Title: "a snapshot during a recording",

@@ -17,8 +17,7 @@ func (p *runSpec) addGrowth() {
 			for index, key := range w.IDs.All {
 				contents := w.Recorded(index)
 				p.setRecorded(key, contents)
-				class := recording.Class{Type: contents.Type, IsEndless: contents.IsEndless}
-				p.keys.Bounded.Put(key, !p.strategy.Settings.Workloads[i].Projects(class))
+				p.keys.Bounded.Put(key, !contents.IsEndless && w.Spec.Grows == nil)
 			}
 		case p.strategy.Settings.Workloads[i].GrowsStrings():
 			for _, key := range w.IDs.All {

@@ -89,7 +89,7 @@ func TestReplayedData(t *testing.T) {
 			"bytes_per_op > 1000B"},
 		"longer field": {[]phase{{1, "hset k f 1; hset k f V"}, {98, "hget k f"}}, "", "bytes_per_op > 1000B"},
 		"stored size": {[]phase{{50, "rpush k a"}}, "workload.app.stored_size = 9\nworkload.app.grows = true",
-			"list.length.max == 50"},
+			"list.length.max == 59"}, // It starts with nine elements of one byte.
 		"looped writes are lost": {[]phase{{10, "sadd {3} #"}}, `workload.app.loop = true
 			cluster = { replicas = 1, node_timeout = "1s" }
 			event.cut = { at = "100ms", do = "disconnect-replica", node = "replica 0.0", for = "10s" }

@@ -8,9 +8,10 @@ import (
 	"testing"
 
 	"hotslot/internal/scenario"
+	"hotslot/result"
 )
 
-// A recordedCase repeats some commands 300 times in 3 s. In them, # is the round and $ is a value of 1 kB.
+// A recordedCase repeats some commands 300 times in 3 s. In them, # is the round, @ is the second, and $ is 1 kB.
 type recordedCase struct {
 	commands string // separated by semicolons
 	settings string // of the workload, likewise
@@ -21,7 +22,8 @@ func (c recordedCase) scenario(t *testing.T) *scenario.Scenario {
 	t.Helper()
 	var lines strings.Builder
 	for i := range 300 {
-		fill := strings.NewReplacer("#", fmt.Sprint(i), "$", strings.Repeat("x", 1000), " ", `" "`)
+		fill := strings.NewReplacer("#", fmt.Sprint(i), "@", fmt.Sprint(i/100),
+			"$", strings.Repeat("x", 1000), " ", `" "`)
 		for command := range strings.SplitSeq(c.commands, "; ") {
 			fmt.Fprintf(&lines, "%.2f [0 10.0.0.1:5000] \"%s\"\n", float64(i)/100, fill.Replace(command))
 		}
@@ -64,13 +66,38 @@ func TestReplayStartsWithTheStatedSize(t *testing.T) {
 		{"APPEND s $", `stored_size = "10kB"`, "memory.time_to_full < 4h"},
 		{"RPUSH l $", `stored_size = "10kB"; type = "list"`, "memory.time_to_full < 4h"},
 		// Every other command returns 500 kB.
-		{"RPUSH l x; LRANGE l 0 -1", `stored_size = "500kB"; type = "list"`, "bytes_per_op > 240kB"},
-		{"ZADD z 0 $; ZREVRANGE z 0 499", `value_size = "1kB"`, "bytes_per_op > 240kB"},
+		{"RPUSH l $; LRANGE l 0 -1", `stored_size = "500kB"; type = "list"`, "bytes_per_op > 340kB"}, // 200 kB are new.
 		{"ZADD z 0 $; ZREVRANGE z 0 499", `elements = 500`, "bytes_per_op > 240kB"},
-		{"HINCRBY h n 1; HGETALL h", `value_size = "500kB"`, "bytes_per_op > 240kB"},
-		{"HGETALL h; HINCRBY h n 1", `value_size = "500kB"`, "bytes_per_op > 240kB"},
+		{"HINCRBY h n 1; HGETALL h", `stored_size = "500kB"`, "bytes_per_op > 240kB"},
+		{"HGETALL h; HINCRBY h n 1", `stored_size = "500kB"`, "bytes_per_op > 240kB"},
 		{"LLEN l; LRANGE l 0 -1", `stored_size = "500kB"`, "bytes_per_op > 240kB"},
 		{"SISMEMBER s# a; SCARD s#; SADD s# b", "", "hit_rate > 99%"},
+	})
+}
+
+func TestRecordedElementSizeWins(t *testing.T) {
+	const backlog = "RPUSH q $; RPUSH q $; LPOP q" // It fills 1 GB at 100 kB/s.
+	checkRecorded(t, []recordedCase{
+		{backlog, `value_size = "100kB"; elements = 1000`, "memory.time_to_full < 4h"},
+		{backlog, `value_size = "100kB"; stored_size = "100MB"`, "memory.time_to_full < 4h"},
+		{"ZREVRANGE z 0 99; ZADD z 1 user", `value_size = "2kB"`, "bytes_per_op < 1kB"},
+	})
+}
+
+func TestCountOfALaterReadIsNoLength(t *testing.T) {
+	checkRecorded(t, []recordedCase{
+		{"XADD s# * f $; XREADGROUP GROUP g c COUNT 1000 STREAMS s# >", `value_size = "1kB"`, "bytes_per_op < 2kB"},
+		{"RPUSH l# $; LRANGE l# 0 999; DEL l#", `value_size = "1kB"`, "bytes_per_op < 2kB"},
+	})
+}
+
+func TestUnusedValueSizeIsInDoubt(t *testing.T) {
+	checkRecordedDoubt(t, "earlier-data", map[[2]string]bool{
+		{"ZADD z 0 $; ZREVRANGE z 0 499", `value_size = "1kB"`}:         true,
+		{"HINCRBY h n 1; HGETALL h", `value_size = "500kB"`}:            true,
+		{"HGETALL h; HINCRBY h n 1", `value_size = "500kB"`}:            true,
+		{"HSET h n 1; HGETALL h", `value_size = "10kB"; elements = 50`}: true,
+		{"HSET h n 1; HGETALL h", `elements = 50`}:                      false,
 	})
 }
 
@@ -98,8 +125,6 @@ func TestReadsEarlierData(t *testing.T) {
 // Each of these fills 1 GB at 100 kB/s.
 func TestStatedGrowthIsProjected(t *testing.T) {
 	checkRecorded(t, []recordedCase{
-		{"RPUSH l $; EXPIRE l 604800", `type = "list"`, "memory.time_to_full < 4h"},
-		{"XADD s MAXLEN ~ 5000000 * f $", `type = "stream"`, "memory.time_to_full < 4h"},
 		{"RPUSH l $; EXPIRE l 604800", "grows = true", "memory.time_to_full < 4h"},
 		{"ZADD z 0 $#", "grows = true", "memory.time_to_full < 4h"},
 		{"SET k# $", `[workload.new]; kind = "keys"; keys = "n:%d"; rate = "100/s"; mix = { set = 1 }; ` +
@@ -108,24 +133,43 @@ func TestStatedGrowthIsProjected(t *testing.T) {
 	})
 }
 
+func TestStatedTypeKeepsARecordedCap(t *testing.T) {
+	checkRecorded(t, []recordedCase{
+		{"LPUSH l $; LTRIM l 0 999", `type = "list"`, "memory.needed < 1%"},
+		{"XADD s MAXLEN ~ 1000 * f $", `type = "stream"`, "memory.needed < 1%"},
+	})
+}
+
+// At 100 kB/s, a day adds 8.6 GB.
 func TestUnprojectedGrowthIsInDoubt(t *testing.T) {
+	checkRecordedDoubt(t, "recorded-growth", map[[2]string]bool{
+		{"SET k# $ EX 86400"}:                                true,
+		{"SET k# $", "grows = true"}:                         true,
+		{"SET k@ $$$$$$$$$$", "speed = 100"}:                 true,
+		{"ZADD z 0 $#"}:                                      true,
+		{"RPUSH l $; EXPIRE l 60"}:                           true,
+		{"RPUSH l $; EXPIRE l 604800", `type = "list"`}:      true,
+		{"XADD s MAXLEN ~ 5000000 * f $", `type = "stream"`}: true,
+		{"RPUSH l $", "speed = 2"}:                           true,
+		{"RPUSH l x"}:                                        false,
+		{"RPUSH l x; EXPIRE l 604800"}:                       false,
+		{"SET k# $", "grows = false"}:                        false,
+		{"SET k# $ PX 500"}:                                  false,
+		{"SET k# $ EX 60"}:                                   false,
+		{"SET k# $; DEL k#"}:                                 false,
+		{"GET k#; SET k $"}:                                  false,
+		{"ZADD z # $"}:                                       false,
+		{"LPUSH l $; LTRIM l 0 99"}:                          false,
+		{"LPUSH l $; LTRIM l 0 999"}:                         false,
+	})
+}
+
+// checkRecordedDoubt checks which pairs of commands and settings raise a doubt.
+func checkRecordedDoubt(t *testing.T, kind result.DoubtKind, cases map[[2]string]bool) {
 	t.Parallel()
-	for c, want := range map[[2]string]bool{
-		{"SET k# x EX 86400"}:          true,
-		{"SET k# x", "grows = true"}:   true,
-		{"ZADD z 0 #"}:                 true,
-		{"RPUSH l x; EXPIRE l 604800"}: true,
-		{"RPUSH l x", "speed = 2"}:     true,
-		{"RPUSH l x"}:                  false,
-		{"SET k# x", "grows = false"}:  false,
-		{"SET k# x PX 500"}:            false,
-		{"SET k# x; DEL k#"}:           false,
-		{"GET k#; SET k x"}:            false,
-		{"ZADD z # m"}:                 false,
-		{"LPUSH l x; LTRIM l 0 99"}:    false,
-	} {
+	for c, want := range cases {
 		r := run(t, recordedCase{commands: c[0], settings: c[1]}.scenario(t), Options{})
-		if got := r.Strategies[0].SLO.Doubts.Has("recorded-growth"); got != want {
+		if got := r.Strategies[0].SLO.Doubts.Has(kind); got != want {
 			t.Errorf("%q: got %v, want %v", c, got, want)
 		}
 	}
