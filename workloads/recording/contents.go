@@ -108,15 +108,28 @@ func (r *Recording) observe(e *entry, keys []int) {
 	}
 }
 
-// A member identifies a member or a field of a key by the hash of its name.
-type member struct {
-	key  int
-	name uint64
+// A memberSet holds hashes of the members and fields of keys. It indexes them only once something looks for one.
+type memberSet struct {
+	added   []uint64
+	indexed map[uint64]struct{}
+}
+
+func hashMember(key int, name []byte) uint64 { return hashName(name) + uint64(key)*0x9e3779b97f4a7c15 }
+
+func (s *memberSet) add(key int, name []byte) { s.added = append(s.added, hashMember(key, name)) }
+
+func (s *memberSet) has(key int, name []byte) bool {
+	for _, hash := range s.added {
+		s.indexed[hash] = struct{}{}
+	}
+	s.added = s.added[:0]
+	_, ok := s.indexed[hashMember(key, name)]
+	return ok
 }
 
 // findEarlierData updates r.ReadsEarlierData for e, which has been observed, and adds its new members to written.
 // A key that never grows has as many elements as a read asks for, so only a read of all of them is in doubt.
-func (r *Recording) findEarlierData(e *entry, keys []int, written map[member]bool) {
+func (r *Recording) findEarlierData(e *entry, keys []int, written *memberSet) {
 	c := e.as
 	for _, key := range keys {
 		u := &r.usage[key]
@@ -126,7 +139,7 @@ func (r *Recording) findEarlierData(e *entry, keys []int, written map[member]boo
 		readsAll := c.ReadsAll() || c.ReturnsValues() && e.count == wire.All
 		if c.Adds() && e.namesMembers() {
 			for name := range e.members {
-				written[member{key, hashName(name)}] = true
+				written.add(key, name)
 			}
 		}
 		u.isProbed = u.isProbed || !u.isSized && inspects(c) && !e.readsOnly(key, written)
@@ -135,9 +148,9 @@ func (r *Recording) findEarlierData(e *entry, keys []int, written map[member]boo
 }
 
 // readsOnly reports whether e reads members of key by name, all of which are in the given set.
-func (e *entry) readsOnly(key int, set map[member]bool) bool {
+func (e *entry) readsOnly(key int, set *memberSet) bool {
 	for name := range e.members {
-		if !set[member{key, hashName(name)}] {
+		if !set.has(key, name) {
 			return false
 		}
 	}

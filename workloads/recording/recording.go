@@ -201,7 +201,7 @@ func (r *Recording) scan() error {
 	}
 	found := errorList{counts: map[string]int{}}
 	var keys []int
-	written := map[member]bool{}
+	written := &memberSet{indexed: map[uint64]struct{}{}}
 	err := in.next()
 	for ; err != io.EOF; err = in.next() {
 		if err == nil && len(in.keys) > maxKeysPerOp {
