@@ -71,7 +71,11 @@ func withVoids(statement string, doubts result.Doubts) string {
 	if statement != "" && messages != nil {
 		statement += ", because "
 	}
-	return joinClauses(statement+strings.Join(messages, ", and "), joinClauses(remedies...), suggestExtent(needs, slo.HiddenMiss()))
+	return joinClauses(
+		statement+strings.Join(messages, ", and "),
+		joinClauses(remedies...),
+		suggestExtent(needs, slo.HiddenMiss()),
+	)
 }
 
 // standingDoubts returns the doubts that bear on a verdict without being the reason for it.

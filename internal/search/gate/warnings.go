@@ -111,7 +111,8 @@ func incomparableMetrics(metrics []result.MetricChange) (all []result.ChangeWarn
 func newDoubts(was, is *result.Strategy) (all []result.ChangeWarning) {
 	for _, d := range is.SLO.Doubts.With(result.Marks) {
 		covers := func(old result.Doubt) bool { // Count the workloads, because they may have been renamed.
-			return old.Kind == d.Kind && (len(d.Subjects) <= len(old.Subjects) || d.Subjects[0].Kind != result.WorkloadRef)
+			return old.Kind == d.Kind &&
+				(len(d.Subjects) <= len(old.Subjects) || d.Subjects[0].Kind != result.WorkloadRef)
 		}
 		if is.SLO.IsMet() && (was == nil || !slices.ContainsFunc(was.SLO.Doubts, covers)) {
 			all = append(all, result.ChangeWarning{Kind: result.DoubtAdded, Subject: string(d.Kind)})
