@@ -153,12 +153,13 @@ func (s *settler) runOn(ctx context.Context, i int) (*experiment, error) {
 	return nil, nil
 }
 
-// laterMisses returns the limits that a longer run misses, apart from those that its length alone may explain and that
-// no doubt about time in the first run concerns.
+// laterMisses returns the limits that a longer run misses, apart from those that its length alone may explain. Such a
+// limit still counts if a doubt about time in the first run concerns it, and its periods cannot be judged instead.
 func laterMisses(first, later *result.SLO) []result.Threshold {
 	aboutTime := first.Doubts.Where(func(d result.Doubt) bool { return d.Root == result.TimeRoot })
 	return slices.DeleteFunc(later.With(result.Fail), func(t result.Threshold) bool {
-		return dependsOnLength(t.Condition) && !aboutTime.Concern(t.Expr)
+		isJudgedByPeriod := limitsCount(t.Condition) && hasPeriods(t.Condition)
+		return isJudgedByPeriod || dependsOnLength(t.Condition) && !aboutTime.Concern(t.Expr)
 	})
 }
 
@@ -166,8 +167,19 @@ func laterMisses(first, later *result.SLO) []result.Threshold {
 // latency, or it needs a throughput to which bursts contribute.
 func dependsOnLength(c result.Condition) bool {
 	info := c.Quantity.Metric.Info()
-	isCount := info.Unit == metric.Unitless && info.Span != metric.Interval && c.IsUpperBound() && !c.IsExceededBy(1)
-	return isCount || info.Quantile == 1 || info.Topic == metric.AboutThroughput
+	return limitsCount(c) || info.Quantile == 1 || info.Topic == metric.AboutThroughput
+}
+
+// limitsCount reports whether c allows some number of things, which a longer run has more of.
+func limitsCount(c result.Condition) bool {
+	info := c.Quantity.Metric.Info()
+	return info.Unit == metric.Unitless && info.Span != metric.Interval && c.IsUpperBound() && !c.IsExceededBy(1)
+}
+
+// hasPeriods reports whether one run can judge c for each of its periods.
+func hasPeriods(c result.Condition) bool {
+	info := c.Quantity.Metric.Info()
+	return !c.Quantity.HasWindow() && info.AcceptsWindow() && !info.RepeatsRun()
 }
 
 // laterLimits repeats the limits that are in doubt about strategy i for each later period of a run with duration d.
@@ -176,14 +188,17 @@ func (s *settler) laterLimits(i int, d time.Duration) (all []threshold.Threshold
 	const mostPeriods = 64
 	st := &s.specs[i].strategy
 	first, end := st.Settings.Warmup+st.Settings.Duration, st.Settings.Warmup+d
-	length := max(st.Settings.Duration, (d / mostPeriods).Round(time.Second))
 	for _, t := range s.scenario.SLOOf(st.Name) {
-		info := t.Quantity.Metric.Info()
-		hasPeriods := !t.Quantity.HasWindow() && info.AcceptsWindow() && !info.RepeatsRun()
-		if !hasPeriods || dependsOnLength(t.Condition) || !s.slo(i).Testable(result.TimeRoot).Concern(t.Expr) {
+		length := max(st.Settings.Duration, (d/mostPeriods).Truncate(time.Second)+time.Second)
+		switch {
+		case !hasPeriods(t.Condition) || !s.slo(i).Testable(result.TimeRoot).Concern(t.Expr):
+			continue
+		case limitsCount(t.Condition): // Longer periods would have more, so only the last ones are judged.
+			length = st.Settings.Duration
+		case dependsOnLength(t.Condition):
 			continue
 		}
-		for to := end; to > first; to -= length {
+		for to := end; to > max(first, end-mostPeriods*length); to -= length {
 			all = append(all, t.ForPeak(result.Window{From: max(st.Settings.Warmup, to-length), To: to}))
 		}
 	}

@@ -26,6 +26,7 @@ event.crash = { at = "2s", do = "kill", node = "primary 0" }
 
 func TestSettling(t *testing.T) {
 	const p99, recovery = "slo = ['p99 < 200ms']\n", "slo = ['recovery_time < 3800ms']\n"
+	const absent = "workload.x = { kind = 'keys', keys = 'x', prefill = 0, rate = '20/s', mix = { exists = 1 } }\n"
 	ttl := func(d string) string { return strings.Replace(stampede, "30s", d, 1) }
 	for _, test := range []struct {
 		name, text string
@@ -51,6 +52,9 @@ func TestSettling(t *testing.T) {
 			verdict: result.Pass, inDoubt: true, duration: 10, runs: 1},
 		{name: "harmless", text: "slo = ['p99 < 10s']\n" + stampede, verdict: result.Pass, duration: 10, runs: 2},
 		{name: "diluted by the longer run", text: p99 + ttl("15m"), verdict: result.Inconclusive, duration: 10},
+
+		{name: "count in each period", text: "slo = ['misses < 700', 'p99 < 10s']\n" + absent + stampede,
+			verdict: result.Pass, duration: 10, runs: 2},
 
 		{name: "lucky seed", text: recovery + failover, verdict: result.Fail, duration: 8, addsSeeds: true},
 		{name: "stated seeds", text: recovery + "seeds = 1\n" + failover,
