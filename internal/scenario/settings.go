@@ -90,10 +90,11 @@ type Workload struct {
 	SubscriberConfig
 	Portion
 
-	IsAdded    bool       // a strategy defines the workload, which the shared settings do not have
-	IsUnpaired bool       // the other version in a comparison does not have the workload
-	StatesSize bool       // its table or its preset gives the size of its values
-	Distortion Distortion // of its sample, which remains because all of its keys do not fit in a run
+	IsAdded         bool       // a strategy defines the workload, which the shared settings do not have
+	IsUnpaired      bool       // the other version in a comparison does not have the workload
+	StatesSize      bool       // its table or its preset gives the size of its values
+	StatesValueSize bool       // ValueSize is not just the default
+	Distortion      Distortion // of its sample, which remains because all of its keys do not fit in a run
 	// Follows names the workload from which this one has its shards or copies, if it states none itself.
 	Follows string
 	// FormerTTL is the TTL in the shared settings, with which the data that exists today was written.

@@ -65,8 +65,8 @@ func (b *binder) workloads(v *value, all *[]Workload) {
 // StatesEarlierData reports whether the settings of w decide the size of the collections from before its recording.
 // Their length is not enough if the recording overrules a stated value_size.
 func (w *Workload) StatesEarlierData() bool {
-	isDefault := w.ValueSize == schema.DefaultFor[workloadTable](string(w.Kind)).ValueSize
-	return w.StoredSize > 0 || w.Elements > 0 && (isDefault || !w.Recording.HasElementsBelow(uint32(w.ValueSize)))
+	isOverruled := w.StatesValueSize && w.Recording.HasElementsBelow(uint32(w.ValueSize))
+	return w.StoredSize > 0 || w.Elements > 0 && !isOverruled
 }
 
 func (b *binder) workload(name string, v *value) Workload {
@@ -80,7 +80,8 @@ func (b *binder) workload(name string, v *value) Workload {
 		[]string{"preset", "value_size", "value_sizes", "stored_size", "elements"},
 		v.has,
 	)
-	if t.values["value_size"] != nil {
+	w.StatesValueSize = v.has("value_size")
+	if w.StatesValueSize {
 		preset.Spec.ValueSizes = nil
 	}
 	if preset.Name != "" {

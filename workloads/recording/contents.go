@@ -100,7 +100,8 @@ func (r *Recording) observe(e *entry, keys []int) {
 		u.grows = u.grows || c.MayLengthen()
 		u.appends = u.appends || c.Appends() || c.Adds() && isSequence(c.ValueType())
 		u.shrinks = u.shrinks || c.Shrinks()
-		u.isBounded = u.isBounded || c.Deletes() || c.Overwrites() || c.Trims() && e.count > 0 || e.ttl > 0
+		isTrimmed := c.Trims() && (e.count > 0 || optionIndex(e.rest[:min(len(e.rest), 3)], "minid") >= 0)
+		u.isBounded = u.isBounded || c.Deletes() || c.Overwrites() || isTrimmed || e.ttl > 0
 		if c.Trims() {
 			u.trimmed = max(u.trimmed, e.count)
 		}

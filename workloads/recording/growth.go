@@ -11,6 +11,9 @@ import (
 // entryBytes is roughly the overhead of a key, or of a member of a large hash, set or sorted set.
 const entryBytes = 80
 
+// packedBytes is roughly the overhead of an entry of a stream. That of a list is lower.
+const packedBytes = 16
+
 // A lifetime lasts from the first write of a key until it is last deleted or expires. It is zero without a write.
 type lifetime struct {
 	from, until time.Duration
@@ -85,7 +88,7 @@ func (c *Contents) extent() extent { return extent{c.Elements, c.Bytes} }
 
 func (x extent) memory(valueType string) float64 {
 	if isSequence(valueType) {
-		return float64(x.bytes)
+		return float64(int64(x.bytes) + packedBytes*int64(x.elements))
 	}
 	return float64(int64(x.bytes) + entryBytes*int64(x.elements))
 }

@@ -130,7 +130,8 @@ func (r *Run) RecordedGrowth(i int) []RecordedGrowth {
 	return all
 }
 
-// ValueWithGrowth estimates q, which is about memory, if node i needs more bytes at [metric.Horizon] than projected.
+// ValueWithGrowth estimates q, a metric of memory or evictions, if node i needs more bytes
+// at [metric.Horizon] than projected.
 func (r *Run) ValueWithGrowth(q result.Quantity, i int, bytes float64) float64 {
 	c, value := &r.cl.Config, r.Value(q)
 	limit, needed := cmp.Or(float64(c.Node.Maxmemory), math.Inf(1)), r.NeededMemory(i)+bytes
@@ -141,6 +142,8 @@ func (r *Run) ValueWithGrowth(q result.Quantity, i int, bytes float64) float64 {
 		return max(value, used/limit)
 	case q.Metric == metric.MemoryNeeded:
 		return max(value, needed/limit)
+	case (q.Metric == metric.EvictedKeys || q.Metric == metric.EvictedNeeded) && needed > limit:
+		return math.Inf(1)
 	case q.Metric == metric.MemoryContainerMax:
 		return value + ratio(max(0, used-r.dataOn(i)), float64(c.MemoryLimit))
 	case q.Metric == metric.MemoryTimeToFull && !strings.HasPrefix(c.Node.MaxmemoryPolicy, "allkeys-"):

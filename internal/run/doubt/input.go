@@ -78,7 +78,7 @@ func unsizedCollections(e *Evidence, _ *Limit) []Finding {
 
 func earlierData(e *Evidence, _ *Limit) []Finding {
 	return e.workloadsWhere(func(w *scenario.Workload) bool {
-		return w.Recording != nil && w.Recording.ReadsEarlierData && !w.StatesEarlierData()
+		return w.Recording != nil && (w.Recording.ReadsEarlierData || w.Elements > 0) && !w.StatesEarlierData()
 	})
 }
 

@@ -27,6 +27,9 @@ var (
 	misses    = Class{"hits and misses", func(c result.Condition) bool { return c.Quantity.CountsMisses() }}
 	overload  = Class{"overload, latency, errors", feelsOverload}
 	outages   = Class{"outages, errors, latency, lost writes", feelsFailover}
+	fullness  = Class{"memory, evictions", func(c result.Condition) bool {
+		return memory.has(c) || c.Caps(metric.EvictedKeys, metric.EvictedNeeded)
+	}}
 )
 
 // rules is the table of doubts. If several void a limit, the first explains it, so those that no further run could
@@ -197,7 +200,7 @@ var rules = []Rule{
 			"for 24 hours, or until new keys expire and collections are trimmed.",
 		message: "the data of {subjects} grows fast enough to break a limit, but its memory is not projected",
 		remedy:  "if the growth goes on, {details}",
-		Limits:  memory, reads: eachRun, detect: recordedGrowth,
+		Limits:  fullness, reads: eachRun, detect: recordedGrowth,
 	},
 	{
 		Kind: "recorded-fork", Root: result.ModelRoot, Effect: result.Marks, Title: "a snapshot during a recording",
@@ -332,7 +335,7 @@ var rules = []Rule{
 		Kind: "eviction", Root: result.TimeRoot, Effect: result.Marks, Title: "later evictions",
 		When:    "A cache overflows, but new keys have not yet displaced the old ones.",
 		message: "{subjects} fills up too late for the run to show how far evictions lower the hit ratio",
-		Limits:  misses, reads: eachRun, detect: laterEviction,
+		Limits:  anyLimit, reads: eachRun, detect: laterEviction,
 	},
 	{
 		Kind: "prefill", Root: result.TimeRoot, Effect: result.Marks, Title: "prefilled keys that expire",

@@ -138,6 +138,12 @@ func rareWrites(e *Evidence, l *Limit) []Finding {
 	})
 }
 
+// feelsMisses reports whether l counts misses, or is a limit on latency that each read from the origin exceeds.
+func (e *Evidence) feelsMisses(l *Limit) bool {
+	origin := &e.Settings.Origin
+	return l.Quantity.CountsMisses() || origin.Enabled() && l.isExceededByStall(origin.QueryTime.Mean())
+}
+
 func laterExpiry(e *Evidence, l *Limit) []Finding {
 	s := e.Settings
 	if until := s.ExpiredBy().Seconds(); until > e.end() {
@@ -148,7 +154,7 @@ func laterExpiry(e *Evidence, l *Limit) []Finding {
 		if at == 0 || !s.MissesTogether(w) {
 			return nil
 		}
-		feelsMisses := l.Quantity.CountsMisses() || feelsOverload(l.Condition) && s.MayOverloadOrigin(w)
+		feelsMisses := e.feelsMisses(l) || feelsOverload(l.Condition) && s.MayOverloadOrigin(w)
 		return findIf(feelsMisses, Finding{Effect: result.Marks, UntilS: observed((at + w.Pace().Mean()).Seconds())})
 	})
 }
@@ -160,10 +166,11 @@ func slowExpiry(e *Evidence, l *Limit) []Finding {
 	})
 }
 
-func laterEviction(e *Evidence, _ *Limit) []Finding {
+func laterEviction(e *Evidence, l *Limit) []Finding {
 	name, at := e.Run.Turnover()
 	until := observed(min(at, metric.Horizon.Seconds()))
-	return findIf(e.Settings.CanEvict() && at > e.end(), Finding{Subject: nodeRef(name), UntilS: until})
+	return findIf(e.Settings.CanEvict() && at > e.end() && e.feelsMisses(l),
+		Finding{Subject: nodeRef(name), UntilS: until})
 }
 
 func expiringPrefill(e *Evidence, l *Limit) []Finding {
