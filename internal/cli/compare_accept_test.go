@@ -406,7 +406,7 @@ func TestUndecidedDefaultIsExplained(t *testing.T) {
 	before := write(t, dir, "before.toml", edited(crashing, "errors.rate < 30%", "errors.rate < 90%"))
 	after := write(t, dir, "after.toml", edited(crashing, "errors.rate < 30%", "errors.rate < 90%", `"2s"`, `"20s"`))
 	out := strings.Join(strings.Fields(wantStatus(t, exitFailed, "compare --no-failures "+before+" "+after).out), " ")
-	contains(t, "the report", out, "the default limit recovery_time < 60s is undecided", "(try duration = ",
+	contains(t, "the report", out, "the default limit recovery_time < 60s is undecided", "try --duration ",
 		"resolve what is inconclusive")
 }
 

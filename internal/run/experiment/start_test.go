@@ -194,7 +194,7 @@ func TestUnsettledRun(t *testing.T) {
 		{`slo = ["bytes.out < 1kB/s"]`, fading, true, result.Fail},
 		{`slo = ["hit_rate > 60%"]`, expiring, false, result.Fail},
 		{`slo = ["hit_rate > 40%"]`, expiring, false, result.Pass},
-		{`slo = ["hit_rate > 60%"]`, expiring + "; prefill = 1", false, result.Pass},
+		{`slo = ["hit_rate > 60%"]`, expiring + "; prefill = 1", false, result.Inconclusive}, // It falls to 49% later.
 		{`slo = ["commands.count < 4000"]; client.processes = 100`, buffered, true, result.Inconclusive},
 		{`slo = ["commands.count < 9000"]`, buffered + "; flush_count = 1", false, result.Pass},
 		{`slo = ["evicted_keys == 0"]; node = { maxmemory = "800kB", maxmemory_policy = "allkeys-lru" }`,
