@@ -118,7 +118,8 @@ func (a *advisor) retest(c *Candidate) error {
 	return a.search.refute(inSearch, failure)
 }
 
-// testDoubts settles the doubts about c. It describes the failure if one of them hides a miss.
+// testDoubts settles the doubts about c. It describes the failure if c only postpones a miss. If other seeds miss, c
+// becomes inconclusive but stays in the running, because it is still close to the limit.
 func (a *advisor) testDoubts(c *Candidate, _ *result.Retest) (failure string, err error) {
 	t, hasDoubts := c.trial.TestingDoubts(&c.Result.SLO)
 	if !hasDoubts {
@@ -128,23 +129,18 @@ func (a *advisor) testDoubts(c *Candidate, _ *result.Retest) (failure string, er
 	if err != nil {
 		return "", err
 	}
-	switch slo := &r.Strategies[0].SLO; {
-	case slo.Gaps(result.TimeRoot) != nil:
+	tested := &r.Strategies[0].SLO
+	if tested.Gaps(result.TimeRoot) != nil {
 		return missesLater, nil
-	case slo.Gaps(result.ChanceRoot) != nil:
-		return missesByChance, nil
-	default:
-		c.Result.SLO.Doubts = slo.Doubts
-		cmp.Or(c.screened, c).Result.SLO.Doubts = slo.Doubts
-		return "", nil
 	}
+	for _, slo := range []*result.SLO{&c.Result.SLO, &cmp.Or(c.screened, c).Result.SLO} {
+		slo.Doubts = tested.Doubts
+		slo.Decide()
+	}
+	return "", nil
 }
 
-// The ways in which an option can fail when it is run again.
-const (
-	missesLater    = "misses the SLO in a longer run"
-	missesByChance = "misses the SLO with another seed"
-)
+const missesLater = "misses the SLO in a longer run"
 
 // addCaveat adds what a retest has shown to c, and to its run on the screen, by which the search orders it.
 func (c *Candidate) addCaveat(caveat result.Caveat) {
@@ -174,7 +170,7 @@ func (a *advisor) rerun(c *Candidate, runs *result.Retest) (failure string, err 
 			return "", err
 		}
 		if r.Strategies[0].SLO.Verdict == result.Fail {
-			return missesByChance, nil
+			return "misses the SLO with another seed", nil
 		}
 	}
 	r, err := a.runLonger(fresh, later)
