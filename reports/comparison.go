@@ -205,6 +205,8 @@ func VerdictNote(s *result.Strategy, q result.Quantity) string {
 		return "meets SLO " + nameOtherQuestion(s.OtherQuestion[0])
 	case s.SLO.IsMet() && slices.ContainsFunc(s.TradeOffs, doesLess):
 		return "meets SLO with less work"
+	case s.SLO.IsInDoubt():
+		return "meets SLO, in doubt"
 	case s.SLO.IsMet() && (s.Caveats.Catches() != nil || s.SkipsWork()):
 		return "meets SLO, conditional"
 	case s.SLO.IsMet():
