@@ -182,7 +182,8 @@ workload.y = { kind = "keys", keys = ["k:1", "k:3", "z"], rate = "1/s", value_si
 		got = append(got, strings.Join(c.Args, " "))
 	}
 	slices.Sort(got)
-	want := []string{"PEXPIRE k:0", "PEXPIRE k:1", "SET k:0 1", "SET k:1 90", "SET k:2 1", "SET k:3 90", "SET z 90"}
+	// A reader names k:1, so it gets its TTL only when it is written.
+	want := []string{"PEXPIRE k:0", "SET k:0 1", "SET k:1 90", "SET k:2 1", "SET k:3 90", "SET z 90"}
 	if keys, _ := Size(all); keys != 5 || !slices.Equal(got, want) {
 		t.Errorf("got %d keys from %q, want 5 from %q", keys, got, want)
 	}
