@@ -71,7 +71,7 @@ func resultLines(r *result.Result, conclusion string, more ...string) []doc.Line
 	return lines
 }
 
-// caveats returns the doubts, and the findings that an event never fired or that a run is too short for its throughput.
+// caveats returns the DOUBT, NOT TESTED and SHORT RUN lines of a report.
 func caveats(r *result.Result) []doc.Line {
 	return slices.Concat(doubtLines(r.Ordered()), findingLines(r, rule.MissedEvent, "NOT TESTED"),
 		findingLines(r, rule.LongCycle, "SHORT RUN"))

@@ -133,7 +133,7 @@ func (all Checks) Runs() (runs []PlainRun) {
 }
 
 // Doubts returns the first doubt of each kind in the checks, apart from those that are moot or void a verdict.
-// A search tests the doubts of the first run, which speaks for the time and the seeds of the other steady ones.
+// A search settles only the first check, so testable doubts are taken from that one, from schedules and from failures.
 func (all Checks) Doubts() (doubts Doubts) {
 	for i, check := range all {
 		isNew := func(d Doubt) bool {

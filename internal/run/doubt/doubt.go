@@ -93,7 +93,7 @@ type Finding struct {
 // Rules returns the table, in the order in which it is applied.
 func Rules() []Rule { return slices.Clone(rules) }
 
-// Detect returns the findings of the rules that read a single run. It sets the limits of e to the objectives.
+// Detect appends the objectives to e.Limits, and returns the findings of the rules that read a single run.
 func Detect(e *Evidence, objectives []result.Condition) (all []Finding) {
 	for _, c := range objectives {
 		e.Limits = append(e.Limits, Limit{Threshold: result.Threshold{Condition: c}})
