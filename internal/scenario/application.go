@@ -13,7 +13,6 @@ import (
 	"hotslot/internal/text"
 	"hotslot/result"
 	"hotslot/sim/client"
-	"hotslot/sim/fault"
 	"hotslot/sim/wire"
 	"hotslot/workloads"
 	"hotslot/workloads/keypattern"
@@ -234,7 +233,7 @@ func (s *Settings) SortKey(w *Workload) string {
 // sampleApplications samples the keys of the applications, unless the results depend on all of them.
 func (s *Settings) sampleApplications() {
 	sendsKEYS := func(a *Application) bool { return a.Traffic.Keyless[wire.KEYS.String()] > 0 }
-	if slices.ContainsFunc(s.Applications, sendsKEYS) || slices.ContainsFunc(s.Events, fault.Event.MovesSlots) ||
+	if slices.ContainsFunc(s.Applications, sendsKEYS) ||
 		s.CachesValues() || s.Proxy.Cache.Enabled() || s.Origin.Enabled() {
 		return
 	}

@@ -30,12 +30,8 @@ import (
 // MaxRestoredKeys is the largest key space that a run simulates in place of its sample. It takes 2 to 5 GB.
 const MaxRestoredKeys = 50_000_000
 
-// SampleAbove samples each key space that has more than the given number of keys. It does nothing if slots
-// migrate, because the time that takes depends on every key.
+// SampleAbove samples each key space that has more than the given number of keys.
 func (s *Settings) SampleAbove(keys int) {
-	if slices.ContainsFunc(s.Events, fault.Event.MovesSlots) {
-		return
-	}
 	for _, family := range workloads.Families(s.specs()) {
 		family.Sample(keys)
 	}

@@ -46,7 +46,7 @@ func (c *Checker) locateKeys(except *slots.Set) (p KeyPlacement) {
 	}
 	var holders []int
 	for slot := range slots.Slot(slots.Count) {
-		if except.Has(slot) || len(c.Index.KeysIn(slot)) == 0 || safe.Has(slot) && !c.Index.Moved(slot) {
+		if except.Has(slot) || (len(c.Index.KeysIn(slot)) == 0 || safe.Has(slot)) && !c.Index.Moved(slot) {
 			continue
 		}
 		holders = holders[:0]
@@ -61,24 +61,63 @@ func (c *Checker) locateKeys(except *slots.Set) (p KeyPlacement) {
 		if !c.Index.Moved(slot) && slices.ContainsFunc(holders, hasAll) {
 			continue
 		}
-		owner := c.OwnerOf(slot)
-		for rank := range c.Index.KeysIn(slot) {
-			c.locate(&p, holders, slot, rank, owner)
-		}
+		c.locateSlot(&p, holders, slot)
 	}
 	return p
 }
 
-// locate classifies the key with the given rank in slot, and adds it to p. The
-// holders argument lists the nodes that have any key in the slot.
-func (c *Checker) locate(p *KeyPlacement, holders []int, slot slots.Slot, rank int, owner slots.Owner) {
-	key := c.Index.KeysIn(slot)[rank]
+// A cohort is a simulated key, or some counted keys that have shared their fate.
+type cohort struct {
+	keys      int
+	weight    float64 // the number of real keys that are missing if these are
+	loss      keyspace.LossCause
+	isGone    bool // they were deleted or evicted, or have expired
+	isOn      func(*keyspace.DB) bool
+	wasErased func() bool // by a restart
+}
+
+// locateSlot adds the keys of slot to p. The holders argument lists the nodes that have any key in the slot.
+//
+// A migration separates the keys of a sample from those that they represent, so those are then located too.
+func (c *Checker) locateSlot(p *KeyPlacement, holders []int, slot slots.Slot) {
+	owner := c.OwnerOf(slot)
+	db := c.Nodes[min(int(owner), len(c.Nodes)-1)].DB()
+	var fates []keyspace.Fate
+	if c.Index.Moved(slot) {
+		var dbs []*keyspace.DB
+		for _, id := range holders {
+			dbs = append(dbs, c.Nodes[id].DB())
+		}
+		fates = db.Fates(slot, dbs)
+	}
+	for rank, key := range c.Index.KeysIn(slot) {
+		k := cohort{keys: 1, weight: 1, loss: c.Index.Loss(key),
+			isGone:    c.Index.Gone(key) || db.Expires != nil && db.Expires.At[key] <= c.Sched.Now(),
+			isOn:      func(db *keyspace.DB) bool { return db.HasNth(slot, rank) },
+			wasErased: func() bool { return db.WasErased(key) && !c.Index.WasFlushed(key) },
+		}
+		if fates == nil {
+			k.weight = c.Keys.WeightOf(key)
+		}
+		c.locate(p, holders, slot, owner, k)
+	}
+	for _, f := range fates {
+		c.locate(p, holders, slot, owner, cohort{keys: f.Len(), weight: float64(f.Len()), loss: f.Loss,
+			isGone:    f.IsGone,
+			isOn:      func(db *keyspace.DB) bool { return db.Holds(slot, f.First) },
+			wasErased: func() bool { return f.WasErased },
+		})
+	}
+}
+
+// locate classifies some keys of slot, and adds them to p.
+func (c *Checker) locate(p *KeyPlacement, holders []int, slot slots.Slot, owner slots.Owner, k cohort) {
 	// A replica may keep a key that its primary has dropped, but that copy does not save the key.
-	leftOnReplicas := !c.Behavior.ReplicatesDroppedKeys && c.Index.Loss(key) == keyspace.Dropped
+	leftOnReplicas := !c.Behavior.ReplicatesDroppedKeys && k.loss == keyspace.Dropped
 	primaries, anywhere, atOwner, down := 0, false, false, false
 	for _, id := range holders {
 		n := c.Nodes[id]
-		if !n.DB().HasNth(slot, rank) || leftOnReplicas && n.PrimaryOf() != slots.Owner(id) {
+		if !k.isOn(n.DB()) || leftOnReplicas && n.PrimaryOf() != slots.Owner(id) {
 			continue
 		}
 		if !n.Up() {
@@ -91,23 +130,21 @@ func (c *Checker) locate(p *KeyPlacement, holders []int, slot slots.Slot, rank i
 			atOwner = atOwner || slots.Owner(id) == owner
 		}
 	}
-	db := c.Nodes[min(int(owner), len(c.Nodes)-1)].DB()
-	expires := db.Expires
 	switch moved := c.Index.Moved(slot); {
 	case moved && primaries > 1:
-		p.Duplicated++
+		p.Duplicated += k.keys
 	case moved && primaries == 1 && !atOwner:
-		p.Stranded++
-	case !anywhere && !c.Index.Gone(key) && (expires == nil || expires.At[key] > c.Sched.Now()):
-		loss := c.Index.Loss(key)
+		p.Stranded += k.keys
+	case !anywhere && !k.isGone:
+		loss := k.loss
 		if down {
 			loss = keyspace.Down
 		}
-		p.weight += c.Keys.WeightOf(key)
+		p.weight += k.weight
 		keys := int(math.Round(p.weight)) - p.Missing
 		p.Missing += keys
 		p.Losses[loss] += keys
-		if loss == keyspace.Dropped && db.WasErased(key) && !c.Index.WasFlushed(key) {
+		if loss == keyspace.Dropped && k.wasErased() {
 			p.maybeStale += keys
 		}
 	}

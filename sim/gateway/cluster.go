@@ -123,7 +123,7 @@ func getKeysInSlot(r *request) {
 		r.asAdmin(wire.GETKEYSINSLOT, slot, func() any {
 			names := []any{}
 			for _, key := range r.admin.Reply.Keys {
-				names = append(names, r.node.DB().Name(key))
+				names = append(names, r.node.DB().NameIn(slot, key))
 			}
 			return names
 		})
@@ -220,12 +220,12 @@ func migrate(r *request) {
 		return
 	}
 	for _, k := range r.keys {
-		if !slices.Contains(r.admin.Keys, k.Key) {
+		if k.Slot == r.Slot && !slices.Contains(r.admin.Keys, k.Key) {
 			r.admin.Keys = append(r.admin.Keys, k.Key)
 		}
 	}
 	r.admin.Node, r.admin.Timeout = slots.Owner(port-r.g.Port), time.Duration(millis)*time.Millisecond
-	r.Size = int64(r.g.cl.Index.MeanValueSize(r.admin.Keys))
+	r.Size = r.node.DB().MeanValueSize(r.Slot, r.admin.Keys)
 	r.asSlotEdit(wire.MIGRATE, r.Slot, func() any {
 		if r.admin.Reply.Status == wire.NoKey {
 			return resp.Status("NOKEY")

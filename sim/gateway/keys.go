@@ -122,7 +122,10 @@ func (r *request) withKeys(command string, names ...string) bool {
 	c, _ := wire.ParseCommand(command)
 	db := r.node.DB()
 	for _, name := range names {
-		k, ok := r.g.keys.find(db, name, c.Creates())
+		k, ok := db.ParseCounted(name)
+		if !ok || c != wire.MIGRATE {
+			k, ok = r.g.keys.find(db, name, c.Creates())
+		}
 		if !ok {
 			r.fail("ERR the simulator has room for only %d new keys in each slot", SpareKeysPerSlot)
 			return false

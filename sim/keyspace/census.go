@@ -50,7 +50,7 @@ func (db *DB) Census(at sim.Time, view *slots.Table, owner slots.Owner) (c Censu
 	if db.used != nil {
 		_, c.Bytes = db.UsedMemory()
 	}
-	c.Bytes += int64(db.unsimulated.Bytes)
+	c.Bytes += int64(db.counted.total.Bytes)
 	c.Keys, c.Volatile, c.MeanTTL = int64(keys+0.5), int64(volatile+0.5), time.Duration(ttls/max(1, volatile))
 	return c
 }

@@ -84,7 +84,7 @@ func (db *DB) Fork(view *slots.Table, owner slots.Owner) CopyOnWrite {
 	c := CopyOnWrite{db: db, written: map[wire.Key]float32{}}
 	for slot := range slots.Slot(slots.Count) {
 		switch {
-		case view[slot] != owner, db.Index != nil && !db.HasKeysIn(slot):
+		case view[slot] != owner, db.Index != nil && db.CountKeysInSlot(slot) == 0:
 		case db.keys.splitKeys(slot) != nil, db.Index != nil && db.Elements != nil:
 			// The cached totals assume that the node holds all keys of the slot, which may not be true
 			// of a split slot, and that their sizes are fixed, which may not be true of collections.
@@ -102,6 +102,9 @@ func (db *DB) Fork(view *slots.Table, owner slots.Owner) CopyOnWrite {
 // released argument is the fraction of strings, from 0 to 1, whose pages the child has
 // already released (dismissObject); those pages are no longer shared.
 func (c *CopyOnWrite) Write(key wire.Key, bytes uint32, released float64) int64 {
+	if IsCounted(key) { // It is written only when it arrives.
+		return c.copy(key, bytes, 1, released)
+	}
 	shared := 1 - float64(c.written[key])
 	if shared <= 0 {
 		return 0
@@ -118,7 +121,7 @@ func (c *CopyOnWrite) targets(key wire.Key) float64 {
 // copy is like Write, for a given number of targets that have not been written before.
 func (c *CopyOnWrite) copy(key wire.Key, bytes uint32, targets, released float64) int64 {
 	var exclusive int64
-	if c.db.elementsOf(key) == 0 {
+	if IsCounted(key) || c.db.elementsOf(key) == 0 {
 		exclusive = exclusiveBytes(int64(bytes))
 	}
 	entry, part := float64(PageBytes), float64(max(PageBytes, int64(bytes)-exclusive))

@@ -17,6 +17,9 @@ type Deletion struct {
 	Change   Change        // Unchanged if the DB has no Index
 	At       sim.Time      // when the deletion finished
 	Duration time.Duration // CPU time, including the search for an eviction victim
+
+	// Counted, unless it is zero, is the counted key that was evicted. Key is then the one that represented it.
+	Counted wire.KeyRef
 }
 
 // deleteInternal deletes an expired or evicted key. The deletion starts at the given time
@@ -70,12 +73,12 @@ func (db *DB) PerformEvictions(at sim.Time, bytes int64) (deleted []Deletion, un
 	if !db.NoEvictionTimeLimit {
 		limit = at.Add(min(db.Memory.timeLimit(), time.Duration(sim.Never-at)))
 	}
-	for u.bytes+db.overheadBytes() > bytes {
-		key, work, ok := db.pickVictim(at)
+	reserved := db.Memory.Maxmemory - bytes // The limit rises as counted keys are evicted.
+	for u.bytes+db.overheadBytes() > db.Memory.Maxmemory-reserved {
+		d, ok := db.evictOne(at)
 		if !ok {
 			return db.deleted, at, true
 		}
-		d := db.deleteInternal(at, work+db.Costs.Evict, key, wire.KeyEvicted)
 		db.deleted, at = append(db.deleted, d), d.At
 		if len(db.deleted)%checkInterval == 0 && at > limit {
 			u.evicting = true
@@ -83,6 +86,20 @@ func (db *DB) PerformEvictions(at sim.Time, bytes int64) (deleted []Deletion, un
 		}
 	}
 	return db.deleted, at, false
+}
+
+// evictOne evicts a key, and reports whether the policy found one.
+func (db *DB) evictOne(at sim.Time) (Deletion, bool) {
+	d, ok := db.evictFollower(at)
+	if ok {
+		return d, true
+	}
+	key, work, ok := db.pickVictim(at)
+	if ok {
+		d = db.deleteInternal(at, work+db.Costs.Evict, key, wire.KeyEvicted)
+		db.used.followers = db.followersOf(d)
+	}
+	return d, ok
 }
 
 // Evicting reports whether the last call to PerformEvictions hit its time limit and left

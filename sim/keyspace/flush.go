@@ -62,7 +62,7 @@ func (db *DB) Flush(at sim.Time, primary bool) {
 	})
 	live.erased = db.keys.erased
 	db.keys.erased = &live
-	db.SetUnsimulated(Amount{})
+	db.ReplaceCounted(CountedSet{}, NotLost)
 	db.ResetTable()
 }
 

@@ -145,15 +145,3 @@ func (x *Index) Moved(slot slots.Slot) bool { return x.moved.Has(slot) }
 
 // ValueSize returns the size of key's value in bytes.
 func (x *Index) ValueSize(key wire.Key) uint32 { return x.value[key] }
-
-// MeanValueSize returns the mean value size of keys in bytes, or 0 if keys is empty.
-func (x *Index) MeanValueSize(keys []wire.Key) uint32 {
-	if len(keys) == 0 {
-		return 0
-	}
-	sum := uint64(0)
-	for _, key := range keys {
-		sum += uint64(x.value[key])
-	}
-	return uint32(sum / uint64(len(keys)))
-}

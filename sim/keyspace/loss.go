@@ -81,7 +81,7 @@ func (db *DB) Replace(keys KeySet, l LossCause) {
 
 // Erase removes all keys, as when the process restarts without its data.
 func (db *DB) Erase() {
-	db.SetUnsimulated(Amount{})
+	db.ReplaceCounted(CountedSet{}, Erased)
 	empty := newKeySet(db.Index, slots.None)
 	empty.erased = new(db.keys)
 	db.Replace(empty, Erased)

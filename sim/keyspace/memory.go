@@ -63,6 +63,8 @@ type usedMemory struct {
 	samples   []evictionPoolEntry // scratch space
 	evicting  bool                // the last eviction pass hit its time limit
 	draws     uint64
+	inSample  []int // number of keys, by index in Keys.groups; allocated on first use
+	followers followers
 }
 
 // newUsedMemory returns an empty usedMemory. If slots never move, primaries have disjoint
@@ -314,6 +316,7 @@ func (db *DB) account(u *usedMemory, key wire.Key) (added bool) {
 		bytes := db.SizeOf(key)
 		u.bytes += bytes
 		db.countInSlot(u, key, 1)
+		db.countInSample(u, key, 1)
 		if db.Resizes(key) {
 			if u.lists == nil {
 				u.lists = map[wire.Key]listMemory{}
@@ -336,6 +339,7 @@ func (db *DB) untrack(key wire.Key) {
 		u.volatile.Remove(key)
 		u.bytes -= db.countedSize(key)
 		db.countInSlot(u, key, -1)
+		db.countInSample(u, key, -1)
 		u.listBytes -= u.lists[key].trend
 		delete(u.lists, key)
 	}

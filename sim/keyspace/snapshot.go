@@ -11,7 +11,7 @@ func (db *DB) Snapshot() KeySet { return db.keys.Clone() }
 // SnapshotBytes returns the size of a snapshot of the node's data. Without an [Index], it leaves
 // out the simulated keys.
 func (db *DB) SnapshotBytes() int64 {
-	bytes := int64(db.unsimulated.SnapshotBytes)
+	bytes := int64(db.counted.total.SnapshotBytes)
 	if db.Index == nil {
 		return bytes
 	}
@@ -24,7 +24,7 @@ func (db *DB) SnapshotBytes() int64 {
 func (db *DB) snapshotBytesOf(slot slots.Slot) (bytes int64) {
 	split := db.keys.splitKeys(slot) != nil
 	switch {
-	case !split && !db.HasKeysIn(slot):
+	case !split && db.CountKeysInSlot(slot) == 0:
 		return 0
 	case !split && db.Elements == nil && db.SlotBytes != nil:
 		return db.SlotBytes[slot]

@@ -63,18 +63,18 @@ func (db *DB) ResetTable() {
 }
 
 // tableKeys returns the number of keys in the table of a node that has a maxmemory.
-func (db *DB) tableKeys() int { return db.used.all.Len() + int(db.unsimulated.Keys) }
+func (db *DB) tableKeys() int { return db.used.all.Len() + int(db.counted.total.Keys) }
 
-// resizeTable updates the table after a key is added (change is 1) or removed (-1).
+// resizeTable updates the table after keys are added (change is positive) or removed.
 func (db *DB) resizeTable(change int) {
 	t := &db.table
 	switch {
 	case !db.SingleTable:
 	case db.used != nil:
 		t.grow(db.tableKeys())
-	case db.Count > smallTable:
+	case db.Count > smallTable || db.groups != nil && db.Samples != nil:
 		if t.buckets == 0 {
-			t.keys = int(db.unsimulated.Keys) - change
+			t.keys = int(db.counted.total.Keys) - change
 			for slot := range slots.Slot(slots.Count) {
 				t.keys += db.CountKeysInSlot(slot)
 			}

@@ -126,12 +126,12 @@ func (db *DB) RemoveMigrated(key wire.Key, primary bool) Change {
 	return db.Put(key, false)
 }
 
-// CountKeysInSlot returns the number of keys that the node holds in slot (CLUSTER COUNTKEYSINSLOT).
+// CountKeysInSlot returns the number of simulated keys that the node holds in slot; see also [DB.CountedKeysIn].
 // It requires an [Index].
 func (db *DB) CountKeysInSlot(slot slots.Slot) int { return db.keys.count(db.Index, slot) }
 
 // CountOwned returns the number of keys that the node holds in the slots of owner, which must be its own shard. It
-// includes those that a [Sample] leaves out.
+// includes those that are only counted.
 func (db *DB) CountOwned(view *slots.Table, owner slots.Owner) (n int) {
 	for slot := range slots.In(slots.Ranges(view, owner)...) {
 		if db.Index != nil {
@@ -140,11 +140,13 @@ func (db *DB) CountOwned(view *slots.Table, owner slots.Owner) (n int) {
 			n += db.SlotKeys[slot]
 		}
 	}
-	return n + int(db.unsimulated.Keys)
+	return n + int(db.counted.total.Keys+db.counted.total.ExtraKeys)
 }
 
 // HasKeysIn reports whether the node holds any key in slot.
-func (db *DB) HasKeysIn(slot slots.Slot) bool { return db.CountKeysInSlot(slot) > 0 }
+func (db *DB) HasKeysIn(slot slots.Slot) bool {
+	return db.CountKeysInSlot(slot)+db.CountedKeysIn(slot) > 0
+}
 
 // Empty reports whether the node holds no keys. It returns true if the DB has no [Index].
 func (db *DB) Empty() bool {
@@ -158,19 +160,25 @@ func (db *DB) Empty() bool {
 
 // GetKeysInSlot appends at most the given number of the node's keys in a slot to the keys
 // slice, in the reverse of their order in [Index.KeysIn]. This models CLUSTER
-// GETKEYSINSLOT, which lists the newest key first.
+// GETKEYSINSLOT, which lists the newest key first. Counted keys come in between.
 func (db *DB) GetKeysInSlot(slot slots.Slot, count int, keys []wire.Key) []wire.Key {
-	return db.keys.split(db.Index, slot).newest(db.Index, count, keys)
+	simulated := db.keys.split(db.Index, slot)
+	if db.CountedKeysIn(slot) == 0 {
+		return simulated.newest(db.Index, count, keys)
+	}
+	db.listed = simulated.newest(db.Index, count, db.listed[:0])
+	return db.mixInCounted(slot, count, db.listed, keys)
 }
 
 // DifferentSlots returns the slots in which the two databases hold different numbers of keys.
 func (db *DB) DifferentSlots(other *DB) *slots.Set {
 	different := new(slots.Set)
-	if db.keys.whole == other.keys.whole && len(db.keys.slots)+len(other.keys.slots) == 0 {
+	if db.keys.whole == other.keys.whole && len(db.keys.slots)+len(other.keys.slots) == 0 && db.groups == nil {
 		return different // both hold the same complete slots
 	}
 	for slot := range slots.Slot(slots.Count) {
-		if db.CountKeysInSlot(slot) != other.CountKeysInSlot(slot) {
+		if db.CountKeysInSlot(slot) != other.CountKeysInSlot(slot) ||
+			db.CountedKeysIn(slot) != other.CountedKeysIn(slot) {
 			different.Add(slot)
 		}
 	}

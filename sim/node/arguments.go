@@ -101,11 +101,11 @@ func (p *process) arguments(m *wire.Message) []string {
 		host, port := p.env.address(sim.ActorID(order.Node))
 		keys = []string{host, strconv.Itoa(port), "", "0", strconv.FormatInt(order.Timeout.Milliseconds(), 10), "keys"}
 		for _, key := range order.Keys {
-			keys = append(keys, p.env.Keys.Name(key))
+			keys = append(keys, p.env.Keys.NameIn(order.Slot, key))
 		}
 	case m.Command.HasKeys() || m.Command.Publishes():
 		for _, k := range p.keysOf(m) {
-			keys = append(keys, p.env.Keys.Name(k.Key))
+			keys = append(keys, p.env.Keys.NameIn(k.Slot, k.Key))
 		}
 	}
 	return p.env.spell(m, keys)

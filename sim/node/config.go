@@ -43,6 +43,8 @@ type Config struct {
 	// ExtraData is the number of bytes in the whole cluster that belong to no workload. Every slot holds an
 	// equal part, which is never evicted.
 	ExtraData int64
+	// ExtraKeySize is the [keyspace.Extra.KeyBytes] of that data.
+	ExtraKeySize int64
 }
 
 // Replication holds the settings for replication and snapshots. Most of them matter only

@@ -69,9 +69,6 @@ func (n *Node) serverCron(at sim.Time) sim.Time {
 	if at >= n.blocked.pause.until {
 		n.blocked.resumeWrites()
 	}
-	if n.db.keys.SlotsMove {
-		n.db.followSlots(n.router.view, n.router.shard)
-	}
 	if len(n.shutdown.onDone) > 0 {
 		at = n.shutdownCron(at)
 	}

@@ -38,8 +38,7 @@ type database struct {
 	// reset by a save). A replica copies the count from its primary.
 	dirty int64
 
-	otherBytes int64           // snapshot size of the keys, if they have no index
-	inSlots    keyspace.Amount // the unsimulated data of the node's slots, whether or not the node has lost it
+	otherBytes int64 // snapshot size of the keys, if they have no index
 
 	// droppedLocally holds the keys that were deleted from this dataset without telling the replicas, by this node or
 	// by one whose snapshot it has loaded. Only [DivergentSlot] uses it.
@@ -49,12 +48,11 @@ type database struct {
 // A snapshot is the contents of an RDB file sent in a full resynchronization.
 type snapshot struct {
 	keys       keyspace.KeySet
+	counted    keyspace.CountedSet
 	expires    *keyspace.Expires
 	lists      keyspace.ListSizes
 	openSlots  []wire.OpenSlot
 	otherBytes int64 // see database.otherBytes
-
-	unsimulated, inSlots keyspace.Amount // see [keyspace.DB.Unsimulated] and database.inSlots
 
 	droppedLocally sim.Bitset[wire.Key] // see database.droppedLocally
 }
@@ -120,11 +118,11 @@ func (db *database) elementCost(m *wire.Message) time.Duration {
 			return keys.FreeCost(args[1].Key, keys.LazyFree)
 		}
 	case wire.RESTORE:
-		return env.Costs.Restore(keys.Elements[m.Key])
+		return env.Costs.Restore(keys.ShapeOf(m.Slot, m.Key).Elements)
 	case wire.MIGRATE:
 		for _, key := range env.Orders.Command(m).Keys {
-			if keys.Has(m.Slot, key) {
-				sum += env.Costs.Dump(keys.Elements[key])
+			if keys.Holds(m.Slot, key) {
+				sum += env.Costs.Dump(keys.ShapeOf(m.Slot, key).Elements)
 			}
 		}
 	}
@@ -341,6 +339,9 @@ func (db *database) applyEffect(at sim.Time, e replication.Effect) {
 	switch e.Kind {
 	case replication.KeyAdded, replication.KeyRemoved:
 		db.keys.Put(e.Key, e.Kind == replication.KeyAdded)
+	case replication.CountedAdded, replication.CountedRemoved:
+		keys := keyspace.Span{First: e.Key, End: e.Key + wire.Key(e.Size[0])}
+		db.keys.PutCounted(e.Slot, keys, e.Kind == replication.CountedAdded)
 	case replication.KeyExpires, replication.LockExpires:
 		db.applyExpire(at, e)
 	case replication.ListResized:
@@ -350,7 +351,7 @@ func (db *database) applyEffect(at sim.Time, e replication.Effect) {
 
 // restoreCommand stores a key that another node has sent with MIGRATE.
 func (db *database) restoreCommand(at sim.Time, m *wire.Message) {
-	if db.keys.Has(m.Slot, m.Key) && m.Flags&wire.FlagReplace == 0 {
+	if db.keys.Holds(m.Slot, m.Key) && m.Flags&wire.FlagReplace == 0 {
 		m.Status = wire.BusyKey
 		return
 	}
@@ -358,6 +359,10 @@ func (db *database) restoreCommand(at sim.Time, m *wire.Message) {
 	db.feed(m, m.ExecTime)
 	m.Offset = db.repl.Offset
 	db.keys.Index.MarkMoved(m.Slot)
+	if keyspace.IsCounted(m.Key) {
+		db.putCounted(m.Slot, keyspace.SpanOf(m.Key), true)
+		return
+	}
 	db.importKey(at, m.Key, db.proc.env.Net.Hosts.NodeOf(m))
 }
 
@@ -377,18 +382,22 @@ func (db *database) importSlots(at sim.Time, t *migration.Task) {
 	source := sim.ActorID(t.Source)
 	for slot := range slots.In(t.Ranges...) {
 		db.keys.Index.MarkMoved(slot)
-		db.proc.env.payloads[source].keys.HandOver(slot)
-		db.proc.env.payloads[source].keys.EachKeyIn(slot, func(key wire.Key) {
-			t.Keys++
-			t.Bytes += int64(db.keys.Index.ValueSize(key))
-			db.importKey(at, key, source)
+		from := db.proc.env.payloads[source].keys
+		from.HandOver(slot)
+		from.EachShapeIn(slot, func(_ wire.Key, shape keyspace.Shape, n, _ int64) {
+			t.Keys += int(n)
+			t.Bytes += n * shape.Value
 		})
+		from.EachKeyIn(slot, func(key wire.Key) { db.importKey(at, key, source) })
+		for _, s := range from.CountedSpans(slot) {
+			db.putCounted(slot, s, true)
+		}
 	}
 }
 
 // deleteMigrated deletes a key that no longer belongs on this node and replicates the DEL.
 func (db *database) deleteMigrated(at sim.Time, key wire.Key) {
-	db.feedDel(key)
+	db.feedDel(db.keys.NameBytes(key))
 	db.propagateChange(key, db.deleteLocally(at, key))
 }
 
@@ -418,6 +427,7 @@ func (db *database) dropSlots(at sim.Time, lost *gossip.Claim) sim.Time {
 				db.droppedLocally.Put(key, true)
 			}
 		})
+		dropped += db.dropCounted(slot)
 	}
 	if dropped > 0 {
 		p.emit(at, wire.EventKeysDropped, dropped, 0)
@@ -430,6 +440,9 @@ func (db *database) dropSlots(at sim.Time, lost *gossip.Claim) sim.Time {
 
 // lacksKeyOf reports whether other has a key in slot that db neither has nor has dropped locally.
 func (db *database) lacksKeyOf(other *database, slot slots.Slot) bool {
+	if db.proc.env.Behavior.ReplicatesDroppedKeys && db.keys.CountedKeysIn(slot) < other.keys.CountedKeysIn(slot) {
+		return true
+	}
 	return slices.ContainsFunc(db.keys.Index.KeysIn(slot), func(key wire.Key) bool {
 		return other.keys.Has(slot, key) && !db.keys.Has(slot, key) && !db.droppedLocally.Has(key)
 	})
@@ -444,7 +457,8 @@ func (db *database) snapshotBytes() int64 {
 
 // takeSnapshot returns a copy of the node's data. cluster may be nil.
 func (db *database) takeSnapshot(cluster *gossip.State) snapshot {
-	s := snapshot{expires: db.keys.Expires.Clone(), lists: maps.Clone(db.keys.ListSizes)}
+	s := snapshot{expires: db.keys.Expires.Clone(), lists: maps.Clone(db.keys.ListSizes),
+		counted: db.keys.SnapshotCounted()}
 	if db.keys.Index != nil {
 		s.keys = db.keys.Snapshot()
 		s.droppedLocally = slices.Clone(db.droppedLocally)
@@ -460,14 +474,12 @@ func (db *database) takeSnapshot(cluster *gossip.State) snapshot {
 func (db *database) measureSlots(ranges []slots.Range) (data replication.Part, keys, memory int64) {
 	costs := db.proc.env.Costs
 	for slot := range slots.In(ranges...) {
-		db.keys.EachKeyIn(slot, func(key wire.Key) {
-			data.Bytes += db.keys.SnapshotBytesOf(key)
-			data.Work += costs.Commands[wire.SET].Of(&wire.Message{Keys: 1, Size: int64(db.keys.Index.ValueSize(key))})
-			if db.keys.Elements != nil {
-				data.Work += costs.Restore(db.keys.Elements[key])
-			}
-			memory += db.keys.SizeOf(key)
-			keys++
+		db.keys.EachShapeIn(slot, func(_ wire.Key, shape keyspace.Shape, n, bytes int64) {
+			set := costs.Commands[wire.SET].Of(&wire.Message{Keys: 1, Size: shape.Value})
+			data.Bytes += n * (shape.Name + shape.Value)
+			data.Work += time.Duration(n) * (set + costs.Restore(shape.Elements))
+			memory += bytes
+			keys += n
 		})
 	}
 	return data, keys, memory
@@ -482,8 +494,7 @@ func (db *database) handleSyncEvent(e wire.Event, forked *snapshot) {
 		db.proc.usage.Total.FullSyncs++
 		env.payloads[e.Node].snapshot = snapshot{
 			keys: forked.keys.Clone(), expires: forked.expires.Clone(), lists: maps.Clone(forked.lists),
-			openSlots: forked.openSlots, otherBytes: db.otherBytes,
-			unsimulated: db.keys.Unsimulated(), inSlots: db.inSlots,
+			openSlots: forked.openSlots, otherBytes: db.otherBytes, counted: forked.counted.Clone(),
 		}
 		env.Observer.Snapshot(sim.ActorID(e.Node), db.proc.id)
 	case wire.EventPartialResync: // on the replica
@@ -500,8 +511,7 @@ func (db *database) handleSyncEvent(e wire.Event, forked *snapshot) {
 func (db *database) loadSnapshot() []wire.OpenSlot {
 	s := &db.proc.env.payloads[db.proc.id].snapshot
 	db.keys.Expires, db.keys.ListSizes, db.otherBytes = s.expires, s.lists, s.otherBytes
-	db.keys.SetUnsimulated(s.unsimulated)
-	db.inSlots = s.inSlots
+	db.keys.ReplaceCounted(s.counted, keyspace.Replaced)
 	if db.keys.Index != nil {
 		db.keys.Replace(s.keys, keyspace.Replaced)
 		db.droppedLocally = s.droppedLocally

@@ -163,7 +163,7 @@ func (db *database) scoreCost(c *wire.Cost) time.Duration {
 // keyspaceCost returns the cost of KEYS or SCAN on a node that serves the given shard, and
 // stores the size of the reply in m.Size. KEYS is assumed to match no keys.
 func (db *database) keyspaceCost(m *wire.Message, view *slots.Table, shard slots.Owner) time.Duration {
-	keys := keyspace.Collection{Type: keyspace.Set, Elements: uint32(db.keys.CountOwned(view, shard))}
+	keys := keyspace.Collection{Type: keyspace.Set, Elements: uint32(min(db.keys.CountOwned(view, shard), wire.All))}
 	if m.Command.Complexity() != wire.PerKey {
 		return db.countedCost(m, keys, true)
 	}

@@ -104,6 +104,9 @@ func (db *database) makeRoom(at sim.Time, m *wire.Message, buffers int64) (sim.T
 		buffers += bytes
 	}
 	at, full := db.performEvictions(at, buffers)
+	if m.Command == wire.RESTORE && db.keys.IsFullOfCounted() && !db.keys.Evicting() {
+		full = true
+	}
 	if full && (m.Command.DenyOOM() || isImport && migration.SyncKind(m.Key).HasData()) {
 		return at, wire.OutOfMemory
 	}
@@ -140,11 +143,16 @@ func (db *database) evicting() bool {
 
 // propagateDeletion propagates the deletion of an expired or evicted key.
 func (db *database) propagateDeletion(d keyspace.Deletion) {
-	del := db.feedDel(d.Key)
+	del, slot := db.feedDel(db.keys.NameBytes(d.Key)), db.keys.SlotOf(d.Key)
 	db.dirty++
-	db.propagateChange(d.Key, d.Change)
-	if db.atomic.Exporting() {
-		db.atomic.BufferWrite(db.keys.SlotOf(d.Key), del.Bytes, del.Work)
+	if keyspace.IsCounted(d.Counted.Key) {
+		slot = d.Counted.Slot
+		db.propagateCounted(slot, keyspace.SpanOf(d.Counted.Key), false)
+	} else {
+		db.propagateChange(d.Key, d.Change)
+		db.tracker.invalidate(d.Key)
 	}
-	db.tracker.invalidate(d.Key)
+	if db.atomic.Exporting() {
+		db.atomic.BufferWrite(slot, del.Bytes, del.Work)
+	}
 }

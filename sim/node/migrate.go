@@ -60,8 +60,8 @@ func (g *migrator) migrateCommand(at sim.Time, m *wire.Message, db *database) si
 	t.Keys = t.Keys[:0]
 	for _, key := range o.Keys {
 		switch {
-		case !db.keys.Has(o.Slot, key):
-		case db.keys.KeyIsExpired(at, key):
+		case !db.keys.Holds(o.Slot, key):
+		case !keyspace.IsCounted(key) && db.keys.KeyIsExpired(at, key):
 			at = p.spendUntil(at, serverstats.Expiration, db.expireIfNeeded(at, key))
 		default:
 			t.Keys = append(t.Keys, key)
@@ -76,11 +76,12 @@ func (g *migrator) migrateCommand(at sim.Time, m *wire.Message, db *database) si
 	at = g.migrateGetSocket(at, o.Node)
 	bytes := int64(0)
 	for i, key := range t.Keys {
+		shape := db.keys.ShapeOf(o.Slot, key)
 		ref, restore := env.Sched.New()
 		*restore = wire.Message{
 			ID: p.nextMessageID(), Part: migrationPart, Command: wire.RESTORE,
-			Key: key, Slot: o.Slot, Keys: 1, Size: int64(db.keys.Index.ValueSize(key)),
-			KeyLenDelta: int16(db.keys.NameBytes(key) - wire.KeyBytes),
+			Key: key, Slot: o.Slot, Keys: 1, Size: shape.Value,
+			KeyLenDelta: int16(shape.Name - wire.KeyBytes),
 			Process:     env.Net.Hosts.NodeProcess(p.id), Handle: uint32(i) + 1, Conn: t.Conn, Next: ref,
 		}
 		if o.Replace {
@@ -145,12 +146,50 @@ func (g *migrator) finish(at sim.Time, m *wire.Message, db *database, stats *com
 		g.sockets.Close(o.Node)
 	}
 	for _, key := range o.Reply.Keys {
-		o.Reply.Bytes += int64(db.keys.Index.ValueSize(key))
-		if !o.Copy {
+		shape := db.keys.ShapeOf(o.Slot, key)
+		o.Reply.Bytes += shape.Value
+		switch {
+		case o.Copy:
+		case keyspace.IsCounted(key):
+			db.feedDel(shape.Name)
+			db.putCounted(o.Slot, keyspace.SpanOf(key), false)
+		default:
 			db.keys.Index.RecordLoss(key, keyspace.Migrated)
 			db.deleteMigrated(at, key)
 		}
 	}
+}
+
+// SlotContents describes the keys that a node holds in a slot, whether they are simulated or only counted.
+type SlotContents struct {
+	Keys  float64
+	Bytes float64 // total size of the values
+
+	// Cost is the mean CPU time to serialize, restore and delete the keys. It leaves out the sockets, and what
+	// each MIGRATE costs regardless of its keys.
+	Cost time.Duration
+
+	Largest     wire.Key      // the simulated key that costs most to move
+	LargestCost time.Duration // its part of Cost, or 0 if there is no such key
+}
+
+// SlotContents returns what the node holds in slot, in a run in which slots can move. The time that it takes does not
+// depend on the number of counted keys.
+func (n *Node) SlotContents(slot slots.Slot) (c SlotContents) {
+	costs := n.env.Costs
+	migrate, restore := &costs.Commands[wire.MIGRATE], &costs.Commands[wire.RESTORE]
+	n.db.keys.EachShapeIn(slot, func(key wire.Key, shape keyspace.Shape, keys, _ int64) {
+		m := wire.Message{Command: wire.RESTORE, Keys: 1, Size: shape.Value}
+		onSource := migrate.Of(&m) - migrate.Base + migrate.Key + costs.Dump(shape.Elements) + costs.MigrateKey
+		each := onSource + restore.Of(&m) + costs.Restore(shape.Elements)
+		c.Keys += float64(keys)
+		c.Bytes += float64(keys * shape.Value)
+		c.Cost += time.Duration(keys) * each
+		if each > c.LargestCost && !keyspace.IsCounted(key) {
+			c.Largest, c.LargestCost = key, each
+		}
+	})
+	return c
 }
 
 // Sockets is the actor that receives the replies to commands that nodes send to each

@@ -54,9 +54,9 @@ func (db *database) feedCalls(m *wire.Message, calls []wire.Call) (all replicati
 	return all, writes
 }
 
-// feedDel adds a DEL of key to the replication stream and returns its size and cost.
-func (db *database) feedDel(key wire.Key) replication.Part {
-	del := wire.Message{Command: wire.DEL, Keys: 1, KeyLenDelta: int16(db.keys.NameBytes(key) - wire.KeyBytes)}
+// feedDel adds a DEL to the replication stream and returns its size and cost. See [keyspace.Dataset.NameBytes].
+func (db *database) feedDel(nameBytes int64) replication.Part {
+	del := wire.Message{Command: wire.DEL, Keys: 1, KeyLenDelta: int16(nameBytes - wire.KeyBytes)}
 	return db.feed(&del, db.proc.env.Costs.Commands[wire.DEL].Base)
 }
 

@@ -208,7 +208,7 @@ func (r *router) checkOpenSlot(m *wire.Message, owner slots.Owner) (status wire.
 	existing, missing, multipleKeys := 0, 0, false
 	keys := r.proc.keysOf(m)
 	for _, k := range keys {
-		if r.keys.Has(m.Slot, k.Key) {
+		if r.keys.Holds(m.Slot, k.Key) {
 			existing++
 		} else {
 			missing++

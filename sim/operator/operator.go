@@ -232,7 +232,7 @@ func (o *Operator) send(now sim.Time, index int) {
 		Slot: s.cmd.Slot, Keys: uint16(len(s.cmd.Keys)), Process: o.Net.Hosts.ToolProcess(), Handle: uint32(index) + 1,
 		Conn: s.conns[s.cmd.To], Next: ref}
 	if s.cmd.Command == wire.MIGRATE {
-		m.Size = int64(o.Index.MeanValueSize(s.cmd.Keys))
+		m.Size = o.Nodes[s.cmd.To].DB().MeanValueSize(s.cmd.Slot, s.cmd.Keys)
 	}
 	s.inFlightSeq = o.seq
 	if timeout := s.job.tool.ReplyTimeout; timeout > 0 {

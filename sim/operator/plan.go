@@ -153,13 +153,14 @@ func (o *Operator) usage(by LoadMetric) *migration.SlotUsage {
 	usage := new(migration.SlotUsage)
 	for slot := range usage {
 		m, early := &o.Meter.Slots()[slot], &o.Meter.WarmUpSlots()[slot]
+		countedKeys, countedBytes := o.Nodes[0].DB().InitialCounted(slots.Slot(slot))
 		switch by {
 		case ByCommands:
 			usage[slot] = int64(m.Commands + early.Commands)
 		case ByBytes:
-			usage[slot] = o.Keys.SlotBytes[slot]
+			usage[slot] = o.Keys.SlotBytes[slot] + countedBytes
 		case ByKeys:
-			usage[slot] = int64(len(o.Index.KeysIn(slots.Slot(slot))))
+			usage[slot] = int64(len(o.Index.KeysIn(slots.Slot(slot)))) + countedKeys
 		default:
 			usage[slot] = int64(m.Work + early.Work)
 		}

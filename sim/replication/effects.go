@@ -19,7 +19,7 @@ type Effect struct {
 	Slot      slots.Slot
 	Key       wire.Key        // unused for SlotSet, Flushed, Executed and FailoverRequested
 	Expiry    sim.Time        // for KeyExpires and LockExpires: absolute or relative, as in the command
-	Size      [2]uint32       // for ListResized: element count and total bytes
+	Size      [2]uint32       // for ListResized: element count and total bytes; for counted keys: their number
 	Action    wire.SlotAction // for SlotSet
 	Command   wire.Command    // for Executed
 	Node      slots.Owner     // for SlotSet and FailoverRequested
@@ -42,6 +42,8 @@ const (
 	Flushed                             // FLUSHALL
 	Executed                            // any command; recorded only if the nodes keep command statistics
 	FailoverRequested                   // CLUSTER FAILOVER FORCE REPLICAID
+	CountedAdded                        // like KeyAdded, for the counted keys of Slot from Key on
+	CountedRemoved                      // like KeyRemoved, for such keys
 )
 
 // An effectLog holds the effects for one replication ID in stream order. Effects up to

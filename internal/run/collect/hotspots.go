@@ -5,6 +5,7 @@ import (
 
 	"hotslot/sim/checker"
 	"hotslot/sim/cluster"
+	"hotslot/sim/keyspace"
 	"hotslot/sim/serverstats"
 	"hotslot/sim/slots"
 	"hotslot/sim/wire"
@@ -35,7 +36,7 @@ func (hs *hotspots) slowestKey(i int, usage *serverstats.CallUsage) string {
 	const outlierFactor = 1.5
 	calls, hot := float64(usage.Count), &hs.onNode[i]
 	switch {
-	case usage.Keys != 1:
+	case usage.Keys != 1 || keyspace.IsCounted(usage.Key):
 	case usage.Longest.Seconds()*calls > outlierFactor*usage.Work.Seconds(),
 		float64(hs.keyCommands(usage.Key)) > calls/2:
 		return hs.cl.Config.Keys.Name(usage.Key)
