@@ -164,6 +164,9 @@ func (k *Keys) keepThoseThatFit(counts [][]float64, extra Extra, needs *Needs, o
 			sum = sum.Plus(counts[i][slot], k.groups[i].each)
 		}
 		needs[slot].Unsampled = sum
+		if simulated := &needs[slot].Simulated; simulated.Keys == 0 {
+			simulated.Bytes = min(1, sum.Keys) * float64(k.Slot)
+		}
 	}
 	for primary := range slices.Max(owners[:]) + 1 {
 		need, owned := needs.Of(owners, primary), owners.Owned(primary)

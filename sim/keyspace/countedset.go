@@ -15,14 +15,15 @@ type CountedSet struct {
 	total Amount
 
 	// The other fields are used only after [Keys.NumberCounted].
-	whole   slots.Set            // slots that still have their initial keys
-	changed map[slots.Slot]spans // the keys in the other slots
-	inGroup []int                // number of keys, by index in Keys.groups
+	whole    slots.Set            // slots that still have their initial keys
+	changed  map[slots.Slot]spans // the keys in the other slots
+	inGroup  []int                // number of keys, by index in Keys.groups
+	nonempty int64                // number of slots with keys
 }
 
 // Clone returns a deep copy of c.
 func (c *CountedSet) Clone() CountedSet {
-	clone := CountedSet{c.total, c.whole, maps.Clone(c.changed), slices.Clone(c.inGroup)}
+	clone := CountedSet{c.total, c.whole, maps.Clone(c.changed), slices.Clone(c.inGroup), c.nonempty}
 	for _, slot := range slices.Sorted(maps.Keys(c.changed)) {
 		clone.changed[slot] = slices.Clone(c.changed[slot])
 	}
@@ -48,6 +49,7 @@ func (db *DB) InitCounted(extra Extra, needs *Needs, owners *slots.Table, primar
 		for slot := range owners.Owned(primary).All {
 			if db.countedIn(slot).Len() > 0 {
 				c.whole.Add(slot)
+				c.nonempty++
 			}
 			for i := range db.groups {
 				c.inGroup[i] += db.groups[i].inSlot[slot].Len()
@@ -125,6 +127,7 @@ func (db *DB) PutCounted(slot slots.Slot, s Span, has bool) {
 	}
 	c.whole.Remove(slot)
 	c.changed[slot] = held.put(s, has)
+	c.nonempty += int64(min(1, len(c.changed[slot])) - min(1, len(held)))
 	db.sumCounted()
 	db.resizeTable(int(c.total.Keys - before))
 }

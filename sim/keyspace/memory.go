@@ -374,6 +374,9 @@ func (db *DB) overheadBytes() int64 {
 // slotAndTTLBytes returns the memory of the per-slot tables and of the TTLs, which it takes to be in different slots.
 func (db *DB) slotAndTTLBytes() int64 {
 	volatile, slots := int64(db.used.volatile.Len()), db.used.slots
+	if db.counted.total.Keys > 0 { // A small sample misses some of the slots.
+		slots = max(slots, db.counted.nonempty)
+	}
 	return slots*db.Slot + volatile*db.TTL + min(slots, volatile)*db.SlotTTLs
 }
 

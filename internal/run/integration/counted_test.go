@@ -19,12 +19,12 @@ seeds = 1
 cluster = { version = "valkey-9", primaries = 3, replicas = 1 }
 node.maxmemory = "100GB"
 workload.w = { kind = "keys", keys = "k:%d", count = 200_000, value_size = "500B", rate = "5k/s", mix = { get = 1 } }
-event.move = { at = "100ms", do = "move-slots", slots = "0-999", node = "primary 1" }
+event.move = { at = "100ms", do = "move-slots", slots = "0-499", node = "primary 1", batch_size = 50 }
 `
 	const (
 		usual  = "migration.duration migration.keys migration.bytes memory.max replica.utilization.max "
 		atomic = " event.move.tool=atomic"
-		full   = "node.maxmemory=42MB"
+		full   = "node.maxmemory=40MB"
 		evicts = full + " node.maxmemory_policy=allkeys-lru"
 	)
 	for i, tt := range []struct{ name, set, metrics string }{
@@ -33,15 +33,16 @@ event.move = { at = "100ms", do = "move-slots", slots = "0-999", node = "primary
 		{"evicting target", evicts, usual + "evicted_keys"},
 		{"atomic", atomic, usual},
 		{"atomic, evicting target", evicts + atomic, usual + "evicted_keys"},
+		{"redirects", "workload.w.rate=50k/s", "moved.count p99"},
 		{"one hash table", "cluster.version=redis-7.0", usual},
 		{"slow link", "network.node_bandwidth=4MB/s", usual + "p99"},
-		{"hashes", "workload.w.elements=2000 workload.w.value_size=10B workload.w.mix={hget=1} event.move.slots=0-299",
+		{"hashes", "workload.w.elements=2000 workload.w.value_size=10B workload.w.mix={hget=1} event.move.slots=0-199",
 			usual},
-		{"one hot slot", "workload.w.keys={b}:%d event.move.slots=3300-3300 event.move.batch_size=100",
+		{"one hot slot", "workload.w.keys={b}:%d event.move.slots=3300-3300 event.move.batch_size=500",
 			usual + "ask.count p99"},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
-			if i > 3 {
+			if i > 2 {
 				tier.Slow(t)
 			}
 			metrics := strings.Fields(tt.metrics)
