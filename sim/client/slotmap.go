@@ -1,6 +1,7 @@
 package client
 
 import (
+	"cmp"
 	"slices"
 	"strconv"
 	"strings"
@@ -41,7 +42,7 @@ func initialTable(name string, shape *Topology) *slots.Table {
 			return slots.Even(min(n, shape.Primaries))
 		}
 	}
-	table := shape.Table()
+	table := cmp.Or(shape.Known, shape.Table())
 	if name == SlotMapShifted {
 		table = new(*table)
 		for slot, owner := range table {

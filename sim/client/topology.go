@@ -17,6 +17,10 @@ type Topology struct {
 	Sentinels     int
 	Distribution  slots.Distribution // how keys are assigned to primaries
 	Owners        *slots.Table       // initial slot owners; if nil, the default assignment
+	Known         *slots.Table       // the owners that the clients know at the start; if nil, the actual ones
+	// Joined holds the primary of each added node that is in the cluster from the start, and slots.None for the others.
+	// A replica must follow its primary. It may be nil.
+	Joined []slots.Owner
 }
 
 // Hosts returns the number of nodes and Sentinels, including nodes added during the run.
@@ -75,5 +79,12 @@ func (s *Topology) PrimaryOf() []slots.Owner {
 			primaries[node] = slots.Owner(primary)
 		}
 	}
+	copy(primaries[s.InitialNodes():], s.Joined)
 	return primaries
+}
+
+// HasJoined reports whether node is an added node that is in the cluster from the start.
+func (s *Topology) HasJoined(node int) bool {
+	i := node - s.InitialNodes()
+	return i >= 0 && i < len(s.Joined) && s.Joined[i] != slots.None
 }

@@ -1,7 +1,10 @@
 package client
 
 import (
+	"cmp"
+	"math"
 	"slices"
+	"time"
 
 	"hotslot/sim"
 	"hotslot/sim/wire"
@@ -71,4 +74,13 @@ func (c *Config) refreshTriggers(hasSentinels bool) RefreshTriggers {
 		return c.sentinelTriggers(triggers)
 	}
 	return triggers
+}
+
+// MapAge returns for how long a process keeps sending commands to the former owner of a slot. That is 0 if MOVED
+// corrects its slot map, and the longest duration if nothing does.
+func (c *Config) MapAge() time.Duration {
+	if c.OnMoved != MovedIgnore || c.refreshTriggers(false).enabled(wire.Moved) {
+		return 0
+	}
+	return cmp.Or(c.RefreshInterval, math.MaxInt64)
 }

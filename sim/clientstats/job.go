@@ -20,6 +20,9 @@ type JobRecorder struct {
 	Finished int           // bursts that ended in the measurement window
 	Longest  time.Duration // of those bursts
 	OnTime   int           // those bursts that ended before the next one was due
+	// Projected, if not 0, is the time of the first burst, of which the run has had only a stretch. It is set after
+	// the run.
+	Projected time.Duration
 
 	schedule JobSchedule
 	span     Span

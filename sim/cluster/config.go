@@ -14,6 +14,7 @@ import (
 	"hotslot/sim/fault"
 	"hotslot/sim/gossip"
 	"hotslot/sim/keyspace"
+	"hotslot/sim/migration"
 	"hotslot/sim/network"
 	"hotslot/sim/node"
 	"hotslot/sim/proxy"
@@ -85,6 +86,10 @@ type Config struct {
 
 	// OnViolation, if not nil, receives a violated invariant, which then does not fail the run.
 	OnViolation func(error)
+
+	// Progress, if not nil, starts the run in the middle of a migration or a job.
+	Progress Progress
+	plans    map[string]*migration.Plan // see [MigrationProgress]
 }
 
 // cloneListSizes copies the list sizes, which the run modifies, so that the caller's data

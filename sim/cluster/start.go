@@ -82,8 +82,15 @@ func (c *Config) setInitialExpiry() {
 		return
 	}
 	c.settle()
-	for _, key := range k.Missing {
-		k.ExpireAt[key] = 0
+	c.expireMissingKeys()
+}
+
+func (c *Config) expireMissingKeys() {
+	if c.Keys.ExpireAt == nil {
+		return
+	}
+	for _, key := range c.Keys.Missing {
+		c.Keys.ExpireAt[key] = 0
 	}
 }
 

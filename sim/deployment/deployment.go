@@ -42,7 +42,9 @@ type System struct {
 
 // IsInitial reports whether id is an initial node or a Sentinel, as opposed to a node that is
 // added during the run.
-func (s *System) IsInitial(id int) bool { return id < s.Shape.InitialNodes() || id >= s.Shape.Nodes() }
+func (s *System) IsInitial(id int) bool {
+	return id < s.Shape.InitialNodes() || id >= s.Shape.Nodes() || s.Shape.HasJoined(id)
+}
 
 // IsIsolated reports whether node id knows none of the other nodes, for example because its
 // CLUSTER MEET handshake timed out. It returns false in a single-node cluster.

@@ -63,6 +63,9 @@ func (t target) other() slots.Owner {
 // addNode starts an empty node and joins it to the cluster (CLUSTER MEET). Unless primary is slots.None,
 // the node becomes its replica.
 func (s *Schedule) addNode(now sim.Time, id int, primary slots.Owner) {
+	if s.Shape.HasJoined(id) {
+		return
+	}
 	n := s.Nodes[id]
 	n.Restart(now, false)
 	if peer := s.anyPrimary(id); peer != slots.None {

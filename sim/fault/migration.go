@@ -51,6 +51,10 @@ func (s *Schedule) owners(selectors []Selector) (owners []slots.Owner) {
 
 // startScaleOut adds the event's new primaries and replicas to the cluster.
 func (t target) startScaleOut() {
+	if t.s.Operator.Plans[t.Name] != nil { // The run has started with its nodes.
+		t.moveSlots()
+		return
+	}
 	for _, id := range t.s.NodesAt(slices.Concat(t.Nodes, t.Others)) {
 		t.s.addNode(t.now, id, slots.None)
 	}

@@ -32,6 +32,16 @@ func RedisCLI() Tool {
 	return Tool{Batch: 10, Timeout: time.Minute, CommandTime: 6 * time.Microsecond, KeyTime: 850}
 }
 
+// CommandsPerSlot returns how often a [Mover] sends SETSLOT, GETKEYSINSLOT and MIGRATE for a slot with the given number
+// of keys, in a cluster with the given number of primaries.
+func (t *Tool) CommandsPerSlot(keys uint64, primaries int) (setSlot, list, migrate uint64) {
+	migrate = (keys + uint64(t.Batch) - 1) / uint64(t.Batch)
+	if t.Minimal {
+		return 4, max(1, migrate), migrate
+	}
+	return 2 + uint64(primaries), migrate + 1, migrate
+}
+
 // A Result summarizes the progress of a [Mover], [AtomicMover] or [Fixer].
 type Result struct {
 	Keys    int   // keys moved

@@ -1,6 +1,7 @@
 package operator
 
 import (
+	"cmp"
 	"time"
 
 	"hotslot/sim"
@@ -23,10 +24,11 @@ type job struct {
 
 // A Migration records the progress and outcome of an operator task.
 type Migration struct {
-	Event          string   // name of the scenario event that started the task
-	Started, Ended sim.Time // Ended is sim.Never while the task is running
-	Slots          int      // slots in the plan
-	Moved          int      // slots moved, or repaired in the case of a fix
+	Event          string           // name of the scenario event that started the task
+	Started, Ended sim.Time         // Ended is sim.Never while the task is running
+	Plan           []migration.Move // nil for a repair
+	Slots          int              // slots in the plan
+	Moved          int              // slots moved, or repaired in the case of a fix
 	Keys           int64
 	Bytes          int64                    // total size of the moved values
 	Commands       [wire.NumCommands]uint64 // commands sent by the tool, plus one RESTORE per moved key
@@ -49,7 +51,19 @@ type Migration struct {
 	Reason       wire.Reason   // failure reason reported by the most recent task
 
 	Unfixed []slots.Slot // open slots that redis-cli --cluster fix cannot repair
+
+	// Projected, if not 0, is the time of the whole task, of which the run has had only a stretch. The totals are then
+	// those of the whole task too. It is set after the run.
+	Projected time.Duration
 }
+
+// Duration returns the projected time of m, or else the time that it has taken by the given end of the run.
+func (m *Migration) Duration(end sim.Time) time.Duration {
+	return cmp.Or(m.Projected, max(0, min(m.Ended, end).Sub(m.Started)))
+}
+
+// IsUnfinished reports whether m has neither ended nor been projected to its end.
+func (m *Migration) IsUnfinished() bool { return m.Ended == sim.Never && m.Projected == 0 }
 
 // recordExecTime adds the execution time reported in reply to the totals.
 func (m *Migration) recordExecTime(reply *wire.Message) {

@@ -31,6 +31,8 @@ type Operator struct {
 	Version  string     // server version name, for error messages
 	Pauses   sim.Stream // random stream for Pace.Pause
 	Observer Observer
+	// Plans holds, by the name of an event, the moves that its task makes in place of those that it would choose.
+	Plans map[string]*migration.Plan
 
 	// Stepwise makes the move of a slot wait for [Operator.Step] once the slot is open, and after each batch of keys.
 	Stepwise bool
@@ -99,7 +101,8 @@ func (o *Operator) start(now sim.Time, t *Task, plan *migration.Plan) {
 		return
 	}
 	j := o.newJob(now, t)
-	j.Slots, j.moves = plan.Len(), slices.Clone(plan.Moves)
+	j.Plan, j.Slots = plan.Moves, plan.Len()
+	j.moves = slices.Clone(plan.Moves)
 	o.recordStart(now, j)
 	for range max(1, j.pace.Parallel) {
 		if len(j.moves) > 0 {

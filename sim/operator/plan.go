@@ -86,6 +86,9 @@ func (o *Operator) Start(now sim.Time, t *Task) {
 
 // plan computes the moves for t, or returns the reason that the tool would reject it.
 func (o *Operator) plan(t *Task) (*migration.Plan, error) {
+	if plan := o.Plans[t.Event]; plan != nil {
+		return plan, nil
+	}
 	l := o.layout()
 	if t.Method == MoveSlots {
 		return planMovesTo(l, t.Ranges, t.Nodes[0]), nil
