@@ -148,6 +148,8 @@ type Measurement struct {
 	Value   float64 `json:"value"`
 	Never   bool    `json:"never,omitzero"`    // as in [Threshold]; Value is then 0
 	AtLeast bool    `json:"at_least,omitzero"` // as in [Threshold]
+
+	IsProjected bool `json:"projected,omitzero"` // see [Threshold]
 }
 
 // Problem returns the suspect that explains the miss best, or nil if the experiments found no cause.

@@ -249,6 +249,8 @@ type MetricChange struct {
 	WithinTolerance bool `json:"within_tolerance"`     // false if the metric regressed by more than the tolerance
 	IsResource      bool `json:"is_resource,omitzero"` // the metric is the share of a resource that is in use
 	Excused         bool `json:"excused,omitzero"`     // it is accepted, or a change in traffic is judged in its place
+	// Timing is that of Before and After.
+	Timing [2]Timing `json:"timing,omitzero"`
 }
 
 // Fails reports whether the change makes the comparison fail.

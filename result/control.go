@@ -80,6 +80,8 @@ type Migration struct {
 	P99Before      Mean   `json:"p99_before_us"`   // P99 before the migration, over a period up to the same length
 	P99During      Mean   `json:"p99_during_us"`
 	FailureReason  string `json:"failure_reason" seeds:"some"` // reason for the failure in the first seed that failed
+	// IsProjected means that only stretches were simulated. The duration and the totals are projected from them.
+	IsProjected bool `json:"projected,omitzero" seeds:"some"`
 }
 
 // Uncovered is a set of slots that no node serves.
@@ -127,6 +129,8 @@ type Threshold struct {
 	Worst *Number `json:"worst,omitzero"`
 	// the doubt that has made the verdict inconclusive, if any
 	VoidedBy DoubtKind `json:"voided_by,omitzero"`
+	// Value is projected from stretches of a migration or a job
+	IsProjected bool `json:"projected,omitzero"`
 	LegacyThreshold
 	// the value in each seed, with the largest float32 for never; nil if one is unknown, or after decoding from JSON
 	Values []float64 `json:"-"`

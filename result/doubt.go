@@ -58,7 +58,7 @@ const (
 	TimeRoot   Root = "time"   // the run is too short
 	ChanceRoot Root = "chance" // there are too few seeds
 	StartRoot  Root = "start"  // the run does not start in its steady state
-	SampleRoot Root = "sample" // only a sample of the keys fits
+	SampleRoot Root = "sample" // only a sample of the keys, or of long work, fits
 	ModelRoot  Root = "model"  // the simulator leaves something out
 	InputRoot  Root = "input"  // the scenario rests on a default, an estimate or an invention
 )

@@ -242,6 +242,11 @@ type Strategy struct {
 	Accounting Accounting `json:"accounting"`
 	Peak       *Peak      `json:"peak,omitempty"` // nil unless the load has steps or a ramp
 	Playback   *Playback  `json:"playback,omitempty" seeds:"some"`
+	// Stretch is the part of a migration or a job that the figures describe, because it misses limits that the start
+	// of that work does not. It is nil if they describe the start.
+	Stretch *Stretch `json:"stretch,omitempty" seeds:"some"`
+	// Projected lists the quantities of thresholds whose values are projected from such parts.
+	Projected []Quantity `json:"projected,omitempty" seeds:"some"`
 
 	// The remaining fields are set after the seeds have been combined.
 	SLO       SLO        `json:"slo" seeds:"first"`
@@ -373,6 +378,8 @@ type Job struct {
 	// Unfinished is the share of the runs that ended in the middle of their first measured burst.
 	Unfinished float64 `json:"unfinished,omitzero"`
 	MeanRate   float64 `json:"mean_rate"` // operations per second, averaged over the interval between bursts
+	// IsProjected means that only stretches were simulated, from which Duration is projected.
+	IsProjected bool `json:"projected,omitzero" seeds:"some"`
 }
 
 // A Queue describes the consumers of a workload and the job queues that they serve.

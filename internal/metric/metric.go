@@ -42,6 +42,7 @@ type Info struct {
 	NeedsAllKeys bool
 
 	Span             Span
+	OverStretches    Combination
 	Selectors        []string // selectors that the metric accepts
 	RequiredSelector string   // the one among them that it needs, if any
 
@@ -63,6 +64,18 @@ const (
 	Counted                // comes from counters, which one run keeps for each window
 	Cumulative             // accumulates from the start of the run; a window gives its increase, and takes two runs
 	WholeRun               // covers the whole run or the time since an event, and accepts no window
+)
+
+// A Combination says how the value for long work follows from the stretches of it that are simulated.
+type Combination uint8
+
+// Values of Combination.
+const (
+	Worst    Combination = iota // it is that of the worst stretch
+	Averaged                    // likewise, unless its window is the work itself, which then dilutes its ordinary stretches
+	Summed                      // it is a count that grows for as long as the work lasts
+	Final                       // it describes the state at the end
+	Recorded                    // the reported run has it, once it knows the projected time and totals
 )
 
 // A Unit is a metric's unit of measurement, written as the suffix of its values.

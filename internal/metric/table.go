@@ -18,7 +18,8 @@ var (
 		Name: "throughput", Label: "throughput",
 		Topic: AboutThroughput, Unit: PerSecond, CountsOperations: true, Span: Series, Selectors: byWorkload,
 		HigherIsBetter: true, Common: true,
-		Description: "successful operations per second",
+		Description:   "successful operations per second",
+		OverStretches: Averaged,
 	})
 	OfferedLoad = define(Info{
 		Name: "offered_load", Label: "offered load",
@@ -35,38 +36,45 @@ var (
 	MeanLatency = define(Info{
 		Name: "mean", Label: "mean latency", IsDiluted: true,
 		Topic: AboutLatency, Unit: Micros, Span: Series, Selectors: byWorkload, Common: true,
+		OverStretches: Averaged,
 	})
 	P50 = define(Info{
 		Name: "p50", Label: "median latency", IsDiluted: true,
 		Topic: AboutLatency, Unit: Micros, Quantile: 0.5, Span: Series, Selectors: byWorkload, Common: true,
-		Description: "50th percentile (median) latency",
+		Description:   "50th percentile (median) latency",
+		OverStretches: Averaged,
 	})
 	P90 = define(Info{
 		Name: "p90", Label: "P90 latency", IsDiluted: true,
 		Topic: AboutLatency, Unit: Micros, Quantile: 0.9, Span: Series, Selectors: byWorkload,
-		Description: "90th percentile latency",
+		Description:   "90th percentile latency",
+		OverStretches: Averaged,
 	})
 	P95 = define(Info{
 		Name: "p95", Label: "P95 latency", IsDiluted: true,
 		Topic: AboutLatency, Unit: Micros, Quantile: 0.95, Span: Series, Selectors: byWorkload,
-		Description: "95th percentile latency",
+		Description:   "95th percentile latency",
+		OverStretches: Averaged,
 	})
 	P99 = define(Info{
 		Name: "p99", Label: "P99 latency", IsDiluted: true,
 		Topic: AboutLatency, Unit: Micros, Quantile: 0.99, Span: Series, Selectors: byWorkload, Common: true,
-		Compare:     Comparison{Scale: tail},
-		Description: "99th percentile latency",
+		Compare:       Comparison{Scale: tail},
+		Description:   "99th percentile latency",
+		OverStretches: Averaged,
 	})
 	P999 = define(Info{
 		Name: "p99.9", Label: "P99.9 latency", IsDiluted: true,
 		Topic: AboutLatency, Unit: Micros, Quantile: 0.999, Span: Series, Selectors: byWorkload, Common: true,
-		Compare:     Comparison{Scale: coarse, Resolution: 1000},
-		Description: "99.9th percentile latency",
+		Compare:       Comparison{Scale: coarse, Resolution: 1000},
+		Description:   "99.9th percentile latency",
+		OverStretches: Averaged,
 	})
 	P9999 = define(Info{
 		Name: "p99.99", Label: "P99.99 latency", IsDiluted: true,
 		Topic: AboutLatency, Unit: Micros, Quantile: 0.9999, Span: Series, Selectors: byWorkload,
-		Description: "99.99th percentile latency",
+		Description:   "99.99th percentile latency",
+		OverStretches: Averaged,
 	})
 	MaxLatency = define(Info{
 		Name: "max", Label: "maximum latency",
@@ -81,12 +89,14 @@ var (
 	ErrorsRate = define(Info{
 		Name: "errors.rate", Label: "error rate", IsDiluted: true,
 		Topic: AboutErrors, Unit: Share, Span: Series, Selectors: []string{"kind", "workload"}, Common: true,
-		Description: "share of operations that failed or never completed",
+		Description:   "share of operations that failed or never completed",
+		OverStretches: Averaged,
 	})
 	ErrorsCount = define(Info{
 		Name: "errors.count", Label: "failed operations",
 		Topic: AboutErrors, Span: Series, Selectors: []string{"kind", "workload"}, Common: true,
-		Description: "failed operations, optionally filtered by an error kind such as CLUSTERDOWN",
+		Description:   "failed operations, optionally filtered by an error kind such as CLUSTERDOWN",
+		OverStretches: Summed,
 	})
 	WorkloadsFailing = define(Info{
 		Name: "workloads.failing", Label: "failing workloads",
@@ -99,19 +109,23 @@ var (
 	})
 	CrossSlotCount = define(Info{
 		Name: "crossslot.count", Label: "operations rejected with CROSSSLOT",
-		Topic: AboutRedirects,
+		Topic:         AboutRedirects,
+		OverStretches: Summed,
 	})
 	MovedCount = define(Info{
 		Name: "moved.count", Label: "MOVED replies",
 		Topic: AboutRedirects, Span: Series, Selectors: byWorkload, Common: true,
+		OverStretches: Summed,
 	})
 	AskCount = define(Info{
 		Name: "ask.count", Label: "ASK replies",
 		Topic: AboutRedirects, Span: Series, Selectors: byWorkload,
+		OverStretches: Summed,
 	})
 	TryAgainCount = define(Info{
 		Name: "tryagain.count", Label: "TRYAGAIN replies",
 		Topic: AboutRedirects, Span: Series, Selectors: byWorkload,
+		OverStretches: Summed,
 	})
 )
 
@@ -271,7 +285,8 @@ var (
 	StaleCount = define(Info{
 		Name: "stale.count", Label: "key reads that returned a stale value",
 		Topic: AboutStaleness, Selectors: byWorkload, Span: Counted,
-		NeedsAllKeys: true,
+		NeedsAllKeys:  true,
+		OverStretches: Summed,
 	})
 	StaleAge = define(Info{
 		Name: "stale.age", Label: "mean age of the stale values that were read",
@@ -308,6 +323,7 @@ var (
 	CommandsCount = define(Info{
 		Name: "commands.count", Label: "total commands executed by all nodes",
 		Topic: AboutOverhead, Span: Counted,
+		OverStretches: Summed,
 	})
 	CommandsPerOp = define(Info{
 		Name: "commands_per_op", Label: "commands per operation",
@@ -437,6 +453,7 @@ var (
 	Retries = define(Info{
 		Name: "retries", Label: "commands that clients retried",
 		Topic: AboutClients, Span: Counted,
+		OverStretches: Summed,
 	})
 	CounterRepeated = define(Info{
 		Name: "counter.repeated", Label: "repeated increments",
@@ -446,6 +463,7 @@ var (
 	WaitTimeouts = define(Info{
 		Name: "wait_timeouts", Label: "writes whose WAIT timed out before enough replicas acknowledged them",
 		Topic: AboutClients, Span: Counted,
+		OverStretches: Summed,
 	})
 	SamplerShare = define(Info{
 		Name: "sampler.share", Label: "the hottest key's share of traffic",
@@ -475,7 +493,8 @@ var (
 	Findings = define(Info{
 		Name: "findings", Label: "findings",
 		Topic: AboutDiagnosis, Span: WholeRun, Selectors: []string{"rule", "subject"},
-		Description: "number of diagnostics other than plain facts, or of those with a rule or subject",
+		Description:   "number of diagnostics other than plain facts, or of those with a rule or subject",
+		OverStretches: Recorded,
 	})
 )
 
@@ -653,24 +672,29 @@ var (
 	MigrationDuration = define(Info{
 		Name: "migration.duration", Label: "migration time",
 		Topic: AboutMigration, Unit: Micros, Span: WholeRun, Selectors: byEvent, Common: true,
-		Compare:     Comparison{Scale: coarse},
-		Description: `duration of a slot migration; "never" if it fails`,
+		Compare:       Comparison{Scale: coarse},
+		Description:   `duration of a slot migration; "never" if it fails`,
+		OverStretches: Recorded,
 	})
 	MigrationSlots = define(Info{
 		Name: "migration.slots", Label: "migrated slots",
 		Topic: AboutMigration, Span: Cumulative, Selectors: byEvent,
+		OverStretches: Recorded,
 	})
 	MigrationKeys = define(Info{
 		Name: "migration.keys", Label: "migrated keys",
 		Topic: AboutMigration, Span: Cumulative, Selectors: byEvent,
+		OverStretches: Recorded,
 	})
 	MigrationBytes = define(Info{
 		Name: "migration.bytes", Label: "bytes of migrated values",
 		Topic: AboutMigration, Unit: Bytes, Span: Cumulative, Selectors: byEvent,
+		OverStretches: Recorded,
 	})
 	MigrationRoundTrips = define(Info{
 		Name: "migration.round_trips", Label: "round trips made by the migration tool and by MIGRATE",
 		Topic: AboutMigration, Span: Cumulative, Selectors: []string{"event", "command"},
+		OverStretches: Recorded,
 	})
 	MigrationFailed = define(Info{
 		Name: "migration.failed", Label: "failed migrations",
@@ -688,6 +712,7 @@ var (
 	MigrationPause = define(Info{
 		Name: "migration.pause", Label: "longest write pause of an atomic slot migration",
 		Topic: AboutMigration, Unit: Micros, Span: WholeRun, Selectors: byEvent,
+		OverStretches: Recorded,
 	})
 	MigrationBufferMax = define(Info{
 		Name: "migration.buffer.max", Label: "peak size of the writes buffered during an atomic slot migration",
@@ -699,34 +724,40 @@ var (
 	})
 	SlotsOpen = define(Info{
 		Name: "slots.open", Label: "open slots",
-		Topic:       AboutSlots,
-		Description: "open slots (migrating or importing) at the end of the run",
+		Topic:         AboutSlots,
+		Description:   "open slots (migrating or importing) at the end of the run",
+		OverStretches: Final,
 	})
 	NodeSlots = define(Info{
 		Name: "node.slots", Label: "slots that a node owns at the end of the run",
 		Topic: AboutSlots, Selectors: byNode, RequiredSelector: "node",
+		OverStretches: Final,
 	})
 	NodeSlotsMax = define(Info{
 		Name: "node.slots.max", Label: "highest number of slots owned by any primary at the end of the run",
-		Topic: AboutSlots,
+		Topic:         AboutSlots,
+		OverStretches: Final,
 	})
 	NodeSlotsMin = define(Info{
 		Name: "node.slots.min", Label: "lowest number of slots owned by any primary at the end of the run",
-		Topic: AboutSlots,
+		Topic:         AboutSlots,
+		OverStretches: Final,
 	})
 	SlotsUncovered = define(Info{
 		Name: "slots.uncovered", Label: "slots that no node serves at the end of the run",
 		Topic: AboutSlots,
 	})
 	KeysDuplicated = define(Info{
-		Name:  "keys.duplicated",
-		Label: "keys in migrated slots that exist on more than one primary at the end of the run",
-		Topic: AboutKeys,
+		Name:          "keys.duplicated",
+		Label:         "keys in migrated slots that exist on more than one primary at the end of the run",
+		Topic:         AboutKeys,
+		OverStretches: Final,
 	})
 	KeysStranded = define(Info{
-		Name:  "keys.stranded",
-		Label: "keys in migrated slots that exist only on the wrong primary at the end of the run",
-		Topic: AboutKeys,
+		Name:          "keys.stranded",
+		Label:         "keys in migrated slots that exist only on the wrong primary at the end of the run",
+		Topic:         AboutKeys,
+		OverStretches: Final,
 	})
 	KeysMissing = define(Info{
 		Name: "keys.missing", Label: "missing keys",
@@ -756,14 +787,16 @@ var (
 	Misses = define(Info{
 		Name: "misses", Label: "reads of keys that do not exist",
 		Topic: AboutCaching, Span: Counted,
-		Description:  "reads of keys that do not exist (keyspace_misses)",
-		NeedsAllKeys: true,
+		Description:   "reads of keys that do not exist (keyspace_misses)",
+		NeedsAllKeys:  true,
+		OverStretches: Summed,
 	})
 	HitRate = define(Info{
 		Name: "hit_rate", Label: "hit ratio",
 		Topic: AboutCaching, Unit: Share, Span: Counted, HigherIsBetter: true, Compare: inPoints,
-		Description:  "hit ratio of the nodes: the share of key reads that find the key",
-		NeedsAllKeys: true,
+		Description:   "hit ratio of the nodes: the share of key reads that find the key",
+		NeedsAllKeys:  true,
+		OverStretches: Averaged,
 	})
 	CacheHitRate = define(Info{
 		Name: "cache.hit_rate", Label: "local cache hit ratio",
@@ -774,7 +807,8 @@ var (
 	CacheHits = define(Info{
 		Name: "cache.hits", Label: "reads served by the local caches",
 		Topic: AboutCaching, Span: Counted, Selectors: byWorkload, HigherIsBetter: true,
-		NeedsAllKeys: true,
+		NeedsAllKeys:  true,
+		OverStretches: Summed,
 	})
 	CacheKeys = define(Info{
 		Name: "cache.keys", Label: "entries in all local caches",
@@ -797,8 +831,9 @@ var (
 	CoalescedCount = define(Info{
 		Name: "coalesced.count", Label: "reads that shared the result of an identical read in flight",
 		Topic: AboutCaching, Span: Counted, Selectors: byWorkload,
-		Description:  "reads that shared the result of an identical read in flight (request coalescing)",
-		NeedsAllKeys: true,
+		Description:   "reads that shared the result of an identical read in flight (request coalescing)",
+		NeedsAllKeys:  true,
+		OverStretches: Summed,
 	})
 	BufferAgeMax = define(Info{
 		Name: "buffer.age.max", Label: "longest time that a client buffered an acknowledged write",
@@ -857,7 +892,8 @@ var (
 	PubSubLost = define(Info{
 		Name: "pubsub.lost", Label: "undelivered messages",
 		Topic: AboutPubSub, Span: Cumulative,
-		Description: "published messages that never reach a subscriber, counted once for each subscriber",
+		Description:   "published messages that never reach a subscriber, counted once for each subscriber",
+		OverStretches: Summed,
 	})
 	PubSubLossRate = define(Info{
 		Name: "pubsub.loss_rate", Label: "lost messages",
@@ -923,26 +959,31 @@ var (
 		Topic: AboutMemory, Unit: Bytes, Span: Counted, Common: true,
 		Description: "memory used for keys on the fullest primary within 24 hours, as projected, or as measured at " +
 			"the end of a window; requires maxmemory",
+		OverStretches: Final,
 	})
 	MemoryUtilizationMax = define(Info{
 		Name: "memory.utilization.max", Label: "memory in use",
 		Topic: AboutMemory, Unit: Share, Span: Counted, MayExceedWhole: true, Compare: inPoints,
-		Description: "memory.max as a share of maxmemory",
+		Description:   "memory.max as a share of maxmemory",
+		OverStretches: Final,
 	})
 	MemoryTimeToFull = define(Info{
 		Name: "memory.time_to_full", Label: "time until memory is full",
 		Topic: AboutMemory, Unit: Micros, Span: WholeRun, HigherIsBetter: true,
-		Description: `time until data that cannot be evicted fills a primary, as projected; "never" if it fits`,
+		Description:   `time until data that cannot be evicted fills a primary, as projected; "never" if it fits`,
+		OverStretches: Final,
 	})
 	MemoryNeeded = define(Info{
 		Name: "memory.needed", Label: "memory needed",
 		Topic: AboutMemory, Unit: Share, Span: WholeRun, MayExceedWhole: true,
 		Description: "memory that the keys of the fullest primary need within 24 hours if none is evicted, as a " +
 			"share of maxmemory; above 100% they do not fit",
+		OverStretches: Final,
 	})
 	EvictedKeys = define(Info{
 		Name: "evicted_keys", Label: "evicted keys",
 		Topic: AboutKeys, Span: Counted, Common: true, Compare: Comparison{Scale: coarse, Resolution: 100},
+		OverStretches: Summed,
 	})
 	EvictedNeeded = define(Info{
 		Name: "evicted_keys.needed", Label: "evicted keys that must be kept",
@@ -963,7 +1004,8 @@ var (
 	ListEvicted = define(Info{
 		Name: "list.evicted", Label: "evicted elements",
 		Topic: AboutKeys, Span: Counted,
-		Description: "list elements lost to eviction; not included in lost_writes",
+		Description:   "list elements lost to eviction; not included in lost_writes",
+		OverStretches: Summed,
 	})
 	MemoryCOWMax = define(Info{
 		Name: "memory.cow.max", Label: "copy-on-write memory",
@@ -1001,8 +1043,9 @@ var (
 	JobDuration = define(Info{
 		Name: "job.duration", Label: "job time",
 		Topic: AboutJobs, Unit: Micros, Span: WholeRun, Selectors: byWorkload,
-		Compare:     Comparison{Scale: coarse, Resolution: 10_000},
-		Description: "time that the longest burst of a batch job takes, until its last reply",
+		Compare:       Comparison{Scale: coarse, Resolution: 10_000},
+		Description:   "time that the longest burst of a batch job takes, until its last reply",
+		OverStretches: Recorded,
 	})
 	QueueThroughput = define(Info{
 		Name: "queue.throughput", Label: "jobs per second that consumers take",
@@ -1016,7 +1059,8 @@ var (
 	QueueDropped = define(Info{
 		Name: "queue.dropped", Label: "dropped jobs",
 		Topic: AboutQueues, Selectors: byWorkload,
-		Description: "jobs that are trimmed or deleted before a consumer takes them",
+		Description:   "jobs that are trimmed or deleted before a consumer takes them",
+		OverStretches: Summed,
 	})
 	QueueDepthMean = define(Info{
 		Name: "queue.depth.mean", Label: "mean number of jobs that wait for a consumer",

@@ -32,7 +32,11 @@ func (s *Settings) FullDuration() time.Duration {
 			end = max(end, w.Ramp.From+w.Ramp.Over.Mean())
 		}
 		if w.Kind.Info().Periodic {
-			end = max(end, observed(s.firstMeasuredRound(w)+s.jobTime(w)))
+			round := observed(s.firstMeasuredRound(w) + s.jobTime(w))
+			if w.Workers > 0 && !s.CanLast(round) { // It is judged from stretches.
+				round = observed(s.firstMeasuredRound(w))
+			}
+			end = max(end, round)
 		}
 	}
 	timeout, _ := s.FailureTimeout()
@@ -81,13 +85,13 @@ func (l *loader) extendDurations(atLeast time.Duration) {
 	var open []*Settings
 	var full time.Duration
 	for i := range l.scenario.Strategies {
-		if st := &l.scenario.Strategies[i]; !l.scenario.trees[st.Name].has("duration") && !l.isSkipped(st.Name) {
+		if st := &l.scenario.Strategies[i]; !l.scenario.StatesDuration(st.Name) && !l.isSkipped(st.Name) {
 			open = append(open, &st.Settings)
 			full = max(full, st.Settings.FullDuration())
 		}
 	}
 	for _, d := range []time.Duration{full, atLeast} {
-		isTooLarge := func(s *Settings) bool { return !s.canLast(d) }
+		isTooLarge := func(s *Settings) bool { return !s.CanLast(d) }
 		if d <= schema.Default[Settings]().Duration || slices.ContainsFunc(open, isTooLarge) {
 			continue
 		}
@@ -97,8 +101,8 @@ func (l *loader) extendDurations(atLeast time.Duration) {
 	}
 }
 
-// canLast reports whether a run of s with duration d is small enough to be chosen without asking.
-func (s Settings) canLast(d time.Duration) bool {
+// CanLast reports whether a run of s with duration d is small enough to be chosen without asking.
+func (s Settings) CanLast(d time.Duration) bool {
 	s.Duration = d
 	return s.CanRun() && s.Work() <= maxDefaultWork
 }
@@ -125,6 +129,22 @@ func (s *Scenario) Lasting(d time.Duration) *Scenario {
 func (s *Scenario) States(path string) bool {
 	has := func(st Strategy) bool { return s.trees[st.Name].has(path) }
 	return s.trees[""].has(path) || slices.ContainsFunc(s.Strategies, has)
+}
+
+// StatesDuration reports whether the file or the command line gives the named strategy a duration.
+func (s *Scenario) StatesDuration(strategy string) bool { return s.trees[strategy].has("duration") }
+
+// IsSteadyApartFrom reports whether nothing but the given event or job happens at a certain time, so that a shorter
+// run differs only in its number of operations.
+func (s *Settings) IsSteadyApartFrom(work result.Ref) bool {
+	happens := func(e fault.Event) bool {
+		return !e.When.Never() && e.Do != fault.DoAddNode && work != result.Ref{Kind: result.EventRef, Name: e.Name}
+	}
+	varies := func(w Workload) bool {
+		isTimed := len(w.Steps) > 0 || w.Ramp != nil || !w.Every.IsZero() || w.Recording != nil
+		return isTimed && work != result.Ref{Kind: result.WorkloadRef, Name: w.Name}
+	}
+	return !slices.ContainsFunc(s.Events, happens) && !slices.ContainsFunc(s.Workloads, varies)
 }
 
 // SettledLike returns s with the duration and the seeds that settling has chosen for r, as far as s states none.

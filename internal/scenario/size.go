@@ -126,7 +126,11 @@ func (s *Settings) Work() float64 {
 		w := &s.Workloads[i]
 		rate += float64(s.WorkRate(w) * s.MeanShareOfPeak(w))
 		if length := s.Warmup + s.Duration; w.Every.Mean() > length {
-			rate += float64(w.Size) / length.Seconds()
+			round := max(length, w.Pace().Mean()).Seconds()
+			if w.Workers > 0 {
+				round = max(round, float64(w.OpsPerBurst())/s.fullSpeedRate(w))
+			}
+			rate += float64(w.Size) / round
 		}
 		keys += float64(w.StoredKeys())
 	}

@@ -71,7 +71,7 @@ func (r *Run) WhyIncomplete(i int) string {
 	switch g := r.timeline.migrationOf(e.Name); {
 	case g == nil:
 		return "no slot had moved when the run ended, because the new nodes were still joining"
-	case g.Ended == sim.Never:
+	case g.IsUnfinished():
 		return fmt.Sprintf("%s of %s had moved when the run ended",
 			humanize.Comma(int64(g.Moved)), english.Plural(g.Slots, "slot", ""))
 	}

@@ -22,7 +22,7 @@ func jobDuration(q *query) float64 {
 func (g *group) longestBursts() (finished, inProgress time.Duration) {
 	for _, r := range g.recorders {
 		if r.Job != nil {
-			finished = max(finished, r.Job.Longest)
+			finished = max(finished, r.Job.Longest, r.Job.Projected)
 			inProgress = max(inProgress, r.Job.InProgress())
 		}
 	}
@@ -64,9 +64,10 @@ func (r *Run) job(i int) *result.Job {
 		return nil
 	}
 	return &result.Job{
-		Duration:   r.meter(spec.Name).orZero(metric.JobDuration),
-		Unfinished: indicator(bursts.Finished == 0 && bursts.InProgress() > 0),
-		MeanRate:   spec.MeanBurstRate(),
+		Duration:    r.meter(spec.Name).orZero(metric.JobDuration),
+		Unfinished:  indicator(bursts.Finished == 0 && bursts.InProgress() > 0 && bursts.Projected == 0),
+		IsProjected: bursts.Projected > 0,
+		MeanRate:    spec.MeanBurstRate(),
 	}
 }
 
@@ -81,7 +82,7 @@ func (r *Run) OverrunningJobs() (all []int) {
 		}
 		every := w.Spec.Every.Mean()
 		isAlwaysLate := bursts.OnTime == 0 &&
-			max(bursts.Longest, bursts.InProgress()).Seconds() > margin*every.Seconds()
+			max(bursts.Longest, bursts.InProgress(), bursts.Projected).Seconds() > margin*every.Seconds()
 		if isAlwaysLate || bursts.InProgress() > 2*every {
 			all = append(all, i)
 		}

@@ -692,7 +692,7 @@ func endsMidMigration(q *query) bool {
 			return true
 		}
 	}
-	return sum(q.eachMigration(func(g *operator.Migration) float64 { return indicator(g.Ended == sim.Never) })) > 0
+	return sum(q.eachMigration(func(g *operator.Migration) float64 { return indicator(g.IsUnfinished()) })) > 0
 }
 
 // The following functions compute denominators and their terms.

@@ -41,7 +41,7 @@ func (q *query) migrationDuration(g *operator.Migration) float64 {
 	if migrationFailed(g) > 0 {
 		return never
 	}
-	return micros(max(0, min(g.Ended, q.cl.Span.To).Sub(g.Started)))
+	return micros(g.Duration(q.cl.Span.To))
 }
 
 // migrationFailed returns 1 if g ended without moving all of its slots, and 0 otherwise.
@@ -71,7 +71,7 @@ func longestSourceBlock(g *operator.Migration) float64 {
 
 // succeeded reports whether g finished and moved all of its slots.
 func succeeded(g *operator.Migration) bool {
-	return g.Ended != sim.Never && !g.Stopped && g.Failures == 0 && len(g.Unfixed) == 0
+	return !g.IsUnfinished() && !g.Stopped && g.Failures == 0 && len(g.Unfixed) == 0
 }
 
 // eventDuration returns the duration of the named scenario event, or 0 if it has none.
@@ -102,7 +102,8 @@ func (r *Run) migrations() (all []result.Migration) {
 			P99Before: r.clients.p99(before, g.Started), P99During: r.clients.p99(g.Started, end),
 			FailureReason: r.timeline.migrationFailure(g)}
 		if succeeded(g) {
-			out.SeedsCompleted, out.Duration = 1, result.One(micros(g.Ended.Sub(g.Started)))
+			out.SeedsCompleted, out.Duration = 1, result.One(micros(g.Duration(sim.Never)))
+			out.IsProjected = g.Projected > 0
 		}
 		all = append(all, out)
 	}

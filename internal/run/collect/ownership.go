@@ -47,8 +47,8 @@ func newOwnership(cl *cluster.Cluster) *ownership {
 // primariesBefore reports for each node whether it was a primary at any time before end.
 func primariesBefore(cl *cluster.Cluster, end sim.Time) []bool {
 	was := make([]bool, len(cl.Nodes))
-	for i := range cl.Shape.Primaries {
-		was[i] = true
+	for i, primary := range cl.Shape.PrimaryOf() {
+		was[i] = int(primary) == i
 	}
 	for _, e := range cl.Timeline.Events {
 		isPrimary := e.Kind == wire.EventBecamePrimary || e.Kind == wire.EventSlotOwner && e.About == e.Node

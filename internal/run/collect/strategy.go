@@ -89,9 +89,11 @@ func (r *Run) completeSeries(s *result.Strategy) {
 		s.Series.Migrations = map[string]result.Period{}
 	}
 	for _, m := range s.Migrations {
-		period := result.Period{FromS: m.Start.Mean, ToS: seconds(r.cl.Span.To), Ongoing: m.SeedsCompleted == 0}
+		g := r.timeline.migrationOf(m.Event)
+		period := result.Period{FromS: m.Start.Mean, ToS: seconds(r.cl.Span.To),
+			Ongoing: m.SeedsCompleted == 0 || g.Ended == sim.Never}
 		if !period.Ongoing {
-			period.ToS = m.Start.Mean + m.Duration.Mean/1e6
+			period.ToS = m.Start.Mean + micros(g.Ended.Sub(g.Started))/1e6
 		}
 		s.Series.Migrations[m.Event] = period
 	}

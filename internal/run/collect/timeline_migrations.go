@@ -5,7 +5,6 @@ import (
 
 	"github.com/dustin/go-humanize/english"
 
-	"hotslot/sim"
 	"hotslot/sim/operator"
 	"hotslot/sim/wire"
 )
@@ -23,7 +22,7 @@ func (tl *timeline) migrationFailure(g *operator.Migration) string {
 		return g.StopReason
 	case len(g.Unfixed) > 0:
 		return fmt.Sprintf("the tool cannot repair slot %d", g.Unfixed[0])
-	case g.Ended == sim.Never:
+	case g.IsUnfinished():
 		return "the run ended before it finished"
 	}
 	return "it was stopped"

@@ -87,7 +87,7 @@ func (r *Run) DrainingCredit() []Pending {
 func (r *Run) laterRound(i int, rise sim.Time) []Pending {
 	const longestWait = time.Minute // for the next round
 	spec, bursts := r.clients.workloads[i].Spec, r.clients.groups[i].job
-	if bursts == nil || spec.IsDaily() {
+	if bursts == nil || spec.IsDaily() || bursts.Projected > 0 && rise < r.cl.Span.To {
 		return nil
 	}
 	first, _ := bursts.Progress(r.cl.Span.From)
@@ -207,7 +207,7 @@ func (r *Run) timeForWorkload(i int) (until float64) {
 			until = max(until, seconds(end))
 		}
 	}
-	if bursts := r.clients.groups[i].job; bursts != nil {
+	if bursts := r.clients.groups[i].job; bursts != nil && bursts.Projected == 0 {
 		if due, done := bursts.Progress(r.cl.Span.From); done < 1 {
 			until = max(until, r.timeToComplete(due, done))
 		}
@@ -240,8 +240,10 @@ func (r *Run) timeForEvent(i int) float64 {
 	switch g := r.timeline.migrationOf(e.Name); {
 	case e.MovesSlots() && g == nil:
 		return r.timeToComplete(due, 0)
-	case g != nil && g.Ended == sim.Never:
+	case g != nil && g.IsUnfinished():
 		return r.timeToComplete(g.Started, ratio(float64(g.Moved), float64(g.Slots)))
+	case g != nil && g.Projected > 0:
+		return 0
 	case g != nil:
 		return r.timeToObserve(g.Ended)
 	case e.For == 0 && (e.Do.Has(fault.Partitions) || e.Do.Has(fault.Crashes|fault.Freezes) && r.reactsToTimers()):

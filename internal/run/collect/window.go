@@ -48,6 +48,11 @@ func (r *Run) boundsOf(q result.Quantity) Interval {
 	return Interval{r.cl.Span.From, r.cl.Span.To}
 }
 
+// Latencies returns the latencies of the operations that q covers.
+func (r *Run) Latencies(q result.Quantity) *clientstats.Histogram {
+	return r.Within(q).latencyOf(q.Selector["workload"])
+}
+
 // latencyOf returns the latencies of the named workload in r.Window, or those of all workloads if the name is empty.
 func (r *Run) latencyOf(workload string) *clientstats.Histogram {
 	g := r.clients.of(workload)
@@ -82,4 +87,34 @@ func (r *Run) IsDisrupted() bool {
 	hasFailures := func(in Interval) bool { return r.clients.all.failedIn(in.From, in.To, "") > 0 }
 	return r.Window == nil || slices.ContainsFunc(r.Window, hasFailures) ||
 		slices.ContainsFunc(r.outages(), func(o outage) bool { return r.Window.Overlaps(o.from, o.to) })
+}
+
+// An Extent says how the period that a quantity covers relates to the end of a run.
+type Extent int
+
+// Values of Extent.
+const (
+	Ended       Extent = iota // it lies within the run
+	Open                      // it lasts until the run ends
+	EndsLater                 // it has begun, and ends with something that has not happened
+	BeginsLater               // it begins with something that has not happened
+)
+
+// Extent returns the extent of q.
+func (r *Run) Extent(q result.Quantity) Extent {
+	w := q.Window
+	if !q.HasWindow() || w.Job != "" {
+		return Open
+	}
+	_, to, happened := r.timeline.windowBounds(w)
+	_, hasBegun := r.timeline.eventTime(w.FromEvent)
+	switch {
+	case happened && to < r.cl.Span.To:
+		return Ended
+	case happened:
+		return Open
+	case !w.ToEnd && (w.FromEvent == "" || hasBegun):
+		return EndsLater
+	}
+	return BeginsLater
 }

@@ -581,10 +581,11 @@ func detectSlowMigration(p *pass) {
 			trips = summary.RoundTrips.Mean
 		}
 	}
-	f := p.report(result.Info, refs(eventRef(m.Event)), "event %s takes %s to move %s with %s", m.Event,
+	f := p.report(result.Info, refs(eventRef(m.Event)), "event %s takes %s%s to move %s with %s", m.Event,
+		either(m.Projected > 0, "about ", ""),
 		duration("duration", micros(p.durationOf(m))), count("slots", m.Moved, "slot"), size("bytes", float64(m.Bytes)))
 	f.accountsFor(p, 1, p.rule.Metrics...)
-	f.add(m.Ended == sim.Never, ", and has not finished")
+	f.add(m.IsUnfinished(), ", and has not finished")
 	for _, e := range p.cl.Config.Events {
 		f.add(e.Name == m.Event && !e.Tool.Atomic, ": it makes %s, for %s and up to %s at a time",
 			count("round_trips", trips, "round trip"), count("parallel", max(1, e.Pace.Parallel), "slot"),
@@ -604,7 +605,7 @@ func (p *pass) longestMigration() (longest *operator.Migration) {
 
 // durationOf returns the duration of m, up to the end of the run.
 func (p *pass) durationOf(m *operator.Migration) time.Duration {
-	return min(m.Ended, p.cl.Span.To).Sub(m.Started)
+	return m.Duration(p.cl.Span.To)
 }
 
 // reportAbandonedKeys reports the keys that a repair leaves behind when it assigns their slots to other nodes.

@@ -62,12 +62,19 @@ type Evidence struct {
 	Outcome *result.Strategy
 
 	// These are only for [Detect].
-	Run        *collect.Run
-	HasFlushed bool // another run has measured the write buffers once they are full
+	Run         *collect.Run
+	HasFlushed  bool // another run has measured the write buffers once they are full
+	Projections []Projection
 
 	// These are only for [Judge].
 	Findings []Finding        // from Detect, for all seeds
 	Baseline *result.Strategy // with its verdict; nil for the baseline itself
+}
+
+// A Projection is the range of a value that is projected from stretches of long work.
+type Projection struct {
+	Quantity  result.Quantity
+	Low, High float64
 }
 
 // A Limit is an objective. For [Judge], it has the verdict that its measured values give.

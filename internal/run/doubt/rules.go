@@ -52,6 +52,14 @@ var rules = []Rule{
 		Limits: anyLimit, detect: distortingSamples, concernsMiss: true,
 	},
 	{
+		Kind: "projection", Root: result.SampleRoot, Effect: result.Voids, Title: "a projected value",
+		When: "A time or a count is projected from stretches of long work, and is within 25% of its limit. A count " +
+			"is also in doubt if the worst stretch would exceed the limit if it went on.",
+		message: "the value is projected from stretches of the work, and is too uncertain for its limit",
+		remedy:  "move the limit, or use a duration that covers all of the work",
+		Limits:  anyLimit, reads: eachRun, detect: nearProjection, concernsMiss: true,
+	},
+	{
 		Kind: result.UnsettledStart, Root: result.StartRoot, Effect: result.Voids, Title: "the start of the run",
 		When: "The start still shows after the warm-up, or a setting such as `warm = true` fills a cache more than " +
 			"it stays. It only informs if a second run without that has the same verdict.",

@@ -272,3 +272,9 @@ func lowerBounds(_ *Evidence, l *Limit) []Finding {
 	}
 	return findIf(l.AtLeast && l.Verdict == result.Inconclusive, f)
 }
+
+func nearProjection(e *Evidence, l *Limit) []Finding {
+	return findIf(slices.ContainsFunc(e.Projections, func(p Projection) bool {
+		return p.Quantity.Equal(l.Quantity) && l.IsExceededBy(p.Low) != l.IsExceededBy(p.High)
+	}), Finding{})
+}

@@ -47,7 +47,7 @@ type Peers interface {
 
 // key returns the cache key of a run.
 func (c *Cache) key(p *runSpec, seed uint64, first bool, focus *Focus) string {
-	return Hash(c.Program, seed, first, focus, p.strategy.Settings, p.quantities, p.slos)
+	return Hash(c.Program, seed, first, focus, p.strategy.Settings, p.quantities, p.slos, p.longWork)
 }
 
 // Hash returns 32 hexadecimal digits that identify the values and everything that they refer to.

@@ -84,11 +84,12 @@ func Run(ctx context.Context, s *scenario.Scenario, opts Options) (*result.Resul
 	const maxExtensions = 3 // A fault that repeats can leave any run unfinished.
 	for extensions := 0; ; extensions++ {
 		e := newExperiment(s, opts)
+		e.mayExtend = extensions < maxExtensions
 		r, err := e.run(ctx)
 		if err != nil || opts.Outside != nil {
 			return r, err
 		}
-		if r.NeededDuration() > 0 && extensions < maxExtensions {
+		if r.NeededDuration() > 0 && e.mayExtend {
 			if longer, isLonger := s.Extended(r.NeededDuration()); isLonger {
 				s = longer
 				continue
@@ -174,6 +175,7 @@ type experiment struct {
 	overruns overruns
 	auto     *result.AutoSeeds // nil if the number of seeds is fixed
 
+	mayExtend    bool                  // it is repeated with a longer duration if it needs one
 	laterPeriods []threshold.Threshold // are measured too, but not reported; see [settler.laterLimits]
 }
 
@@ -208,6 +210,14 @@ func (e *experiment) prepare(ctx context.Context) error {
 func (e *experiment) addSpecs() {
 	for _, s := range e.scenario.Strategies {
 		p := &runSpec{strategy: s, quantities: e.requiredQuantities(s.Name), slos: objectivesOf(e.scenario, s.Name)}
+		switch {
+		case e.scenario.IsExcerpt():
+			p.longWork = leaveUnfinished
+		case e.mayExtend && !e.scenario.StatesDuration(s.Name):
+			p.longWork = projectIfLong
+		default:
+			p.longWork = projectAlways
+		}
 		p.build = sync.OnceValues(func() (*runSpec, error) { return newRunSpec(s, p.quantities, e.options.Keys) })
 		e.specs = append(e.specs, p)
 		e.samples = append(e.samples, make([]*sample, e.scenario.Seeds))
@@ -311,7 +321,7 @@ func (e *experiment) runOne(ctx context.Context, p *runSpec, seed uint64) (*samp
 		if err != nil {
 			return nil, err
 		}
-		return full.run(ctx, seed, p.slos, options, first)
+		return full.run(ctx, seed, p.slos, p.longWork, options, first)
 	})
 	if err == nil {
 		finished = s
@@ -482,6 +492,12 @@ func (e *experiment) samplesFor(seeds []int) [][]*sample {
 // in progress. The verdict is then inconclusive if a larger value could change it.
 func (e *experiment) judge(t threshold.Threshold, paired [][]*sample) result.Threshold {
 	measured := e.judgeAsMeasured(t, paired)
+	for i, p := range e.specs {
+		isProjected := func(s *sample) bool { return indexOf(s.Projected, t.Quantity) >= 0 }
+		if p.strategy.Name == t.Strategy {
+			measured.IsProjected = slices.ContainsFunc(paired[i], isProjected)
+		}
+	}
 	if t.IsObjective() {
 		values := e.values(t.Strategy, t.Quantity, paired)
 		measured.FailedSeeds = count(values, t.IsExceededBy)

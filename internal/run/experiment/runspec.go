@@ -61,8 +61,10 @@ type runSpec struct {
 	maxEvents  uint64                               // see Options.MaxEvents
 	onAdvance  func(string, float64, time.Duration) // see Options.OnAdvance
 	outside    Outside                              // may be nil
-	stopAt     sim.Time                             // if nonzero, stop the run early at this time
-	build      func() (*runSpec, error)             // returns this runSpec with its key tables, built on first use
+	longWork   longWorkPolicy
+	progress   cluster.Progress         // nil unless the run is a later stretch of long work
+	stopAt     sim.Time                 // if nonzero, stop the run early at this time
+	build      func() (*runSpec, error) // returns this runSpec with its key tables, built on first use
 }
 
 // newRunSpec builds a strategy's key tables, reusing those in the cache.
@@ -317,12 +319,13 @@ func (p *runSpec) counterKeys() (keys []wire.Key) {
 // and a playback. After an invariant violation, the returned sample holds only the
 // events, if they were requested.
 func (p *runSpec) run(
-	ctx context.Context, seed uint64, slos []result.Condition, o Options, first bool,
+	ctx context.Context, seed uint64, slos []result.Condition, longWork longWorkPolicy, o Options, first bool,
 ) (*sample, error) {
 	if !first {
 		o.Dumps, o.Playback = nil, nil
 	}
 	p = p.with(o.Outside)
+	p.longWork = longWork
 	p.checked, p.maxEvents, p.onAdvance = o.Checked, o.MaxEvents, o.OnAdvance
 	m, builder, err := p.measure(ctx, seed, o.Dumps, o.Playback)
 	if err != nil {
@@ -331,6 +334,11 @@ func (p *runSpec) run(
 		}
 		return nil, err
 	}
+	stretches, err := project(ctx, measured{m, p, builder}, seed, slos, o)
+	if err != nil {
+		return nil, err
+	}
+	p, m, builder = stretches.shown.spec, stretches.shown.Run, stretches.shown.builder
 	out := &sample{Strategy: *m.Strategy(), fingerprint: m.Fingerprint(), operations: m.Operations(),
 		events: m.Events(), dumps: m.Dumps()}
 	if window, ok := p.strategy.Settings.PeakWindow(); ok {
@@ -347,7 +355,8 @@ func (p *runSpec) run(
 	if evidence.HasFlushed, err = p.checkStart(ctx, seed, m, out); err != nil {
 		return nil, err
 	}
-	out.doubts = doubt.Detect(evidence, slos)
+	evidence.Projections = stretches.apply(out)
+	out.doubts = append(doubt.Detect(evidence, slos), stretches.doubts...)
 	if o.Events {
 		out.lines = m.Lines()
 	}
@@ -485,7 +494,7 @@ func (p *runSpec) assemble(seed uint64, dumps []cluster.Dump, f *foresight) (cl 
 		Client: s.AllClients(),
 		Proxy:  s.Proxy, Origin: s.Origin,
 		Events: fault.Occurrences(s.LocatedEvents(), seed, sim.Time(s.Warmup+s.Duration)), Warmup: s.Warmup,
-		Duration: s.Duration, StopAt: p.stopAt,
+		Duration: s.Duration, StopAt: p.stopAt, Progress: p.progress,
 		Dumps:  dumps,
 		Gossip: s.Cluster.Gossip, Version: s.Cluster.Version, Control: s.Cluster.Config,
 		Sentinel: s.Cluster.SentinelConfig, NewAddresses: s.Cluster.RenewsAddresses(),

@@ -79,7 +79,7 @@ func stateHistories(cl *cluster.Cluster) [][]result.StateChange {
 	histories := make([][]result.StateChange, len(cl.Nodes))
 	for id, events := range eventsByNode(cl) {
 		_, replica := cl.Shape.ShardOf(id)
-		c := nodeCondition{absent: id >= cl.Shape.InitialNodes(), replica: replica >= 0}
+		c := nodeCondition{absent: !cl.IsInitial(id), replica: replica >= 0}
 		history := []result.StateChange{{State: c.state()}}
 		for i, e := range events {
 			c.apply(e)

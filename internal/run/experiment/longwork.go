@@ -1,0 +1,268 @@
+package experiment
+
+import (
+	"context"
+	"errors"
+	"math"
+	"slices"
+	"time"
+
+	"hotslot/internal/metric"
+	"hotslot/internal/run/collect"
+	"hotslot/internal/run/doubt"
+	"hotslot/internal/run/playback"
+	"hotslot/internal/run/stretch"
+	"hotslot/result"
+	"hotslot/sim"
+	"hotslot/sim/clientstats"
+	"hotslot/sim/cluster"
+	"hotslot/sim/fault"
+)
+
+// This file simulates the stretches of work that outlasts a run; see package stretch. Each stretch must meet the SLO
+// as if it were the run. The outcome that is reported is that of the first one, unless another misses more limits.
+
+// A longWorkPolicy says what a run does about steady work that it does not finish.
+type longWorkPolicy int
+
+const (
+	leaveUnfinished longWorkPolicy = iota
+	projectIfLong                  // unless a duration that [Run] may choose would finish it
+	projectAlways
+)
+
+// A measured is a finished run.
+type measured struct {
+	*collect.Run
+	spec    *runSpec
+	builder *playback.Builder // may be nil
+}
+
+// A projector holds the stretches of one strategy and seed.
+type projector struct {
+	first   measured
+	seed    uint64
+	options Options
+	limits  []result.Condition
+	judged  []result.Quantity // those of the limits, with their variants
+	works   []stretch.Work
+
+	readings []reading // that of the first run, and then one for each stretch
+	shown    measured
+	worst    reading // that of shown
+	doubts   []doubt.Finding
+	times    map[result.Ref]time.Duration // of the works that have been projected
+}
+
+// A reading holds what one stretch has measured.
+type reading struct {
+	*stretch.Stretch                                // nil for the first run
+	values           []float64                      // of projector.judged; NaN if the stretch has no bearing on one
+	latencies        map[int]*clientstats.Histogram // behind those values that are percentiles over the work
+	length           time.Duration                  // for which the work has gone on
+}
+
+// project simulates the stretches of the work that first leaves unfinished, if there is any.
+func project(ctx context.Context, first measured, seed uint64, limits []result.Condition, o Options) (
+	*projector, error) {
+
+	p := &projector{first: first, shown: first, seed: seed, options: o, limits: limits,
+		times: map[result.Ref]time.Duration{}}
+	if p.works = p.findWork(); len(p.works) == 0 {
+		return p, nil
+	}
+	for _, q := range first.spec.quantities {
+		if p.limitsOn(q) != nil && q.Metric.Info().OverStretches != metric.Recorded {
+			p.judged = append(p.judged, q)
+		}
+	}
+	var err error
+	if p.worst, err = p.read(ctx, first, nil); err != nil {
+		return nil, err
+	}
+	p.readings = []reading{p.worst}
+	for _, w := range p.works {
+		took := w.Project(func(s *stretch.Stretch) (cl *cluster.Cluster) {
+			cl, err = p.simulate(ctx, w, s)
+			return cl
+		})
+		if err != nil && !errors.Is(err, cluster.ErrTooLarge) {
+			return nil, err
+		}
+		if took > 0 {
+			p.times[w.Subject()] = took
+		}
+	}
+	for _, w := range p.works {
+		w.Record(first.Cluster())
+	}
+	if p.shown != first {
+		p.doubts = append(p.doubts, p.detect(first)...)
+		for _, w := range p.works {
+			w.Record(p.shown.Cluster())
+		}
+	}
+	return p, nil
+}
+
+// findWork returns the work to project.
+func (p *projector) findWork() []stretch.Work {
+	spec := p.first.spec
+	if spec.longWork == leaveUnfinished || spec.outside != nil {
+		return nil
+	}
+	works := stretch.Find(p.first.Run, p.limits)
+	endsLater := func(c result.Condition) bool { return p.first.Extent(c.Quantity) == collect.EndsLater }
+	if works == nil || slices.ContainsFunc(p.limits, endsLater) {
+		return nil
+	}
+	s, pending := &spec.strategy.Settings, append(p.first.PendingEvents(), p.first.PendingWorkloads()...)
+	return slices.DeleteFunc(works, func(w stretch.Work) bool {
+		return spec.longWork == projectIfLong && slices.ContainsFunc(pending, func(u collect.Pending) bool {
+			return u.Name == w.Subject().Name && s.CanLast(s.DurationUntil(u.UntilS))
+		})
+	})
+}
+
+// limitsOn returns the limits on q, or on the quantity of which it is a variant.
+func (p *projector) limitsOn(q result.Quantity) (all []result.Condition) {
+	q.WorstCase, q.Settled = false, false
+	for _, c := range p.limits {
+		if c.Quantity.Equal(q) {
+			all = append(all, c)
+		}
+	}
+	return all
+}
+
+// simulate runs s, a stretch of w, and keeps its reading. It returns nil if s takes too long to complete.
+//
+// A stretch that passes in a short run would also pass in one that dilutes it more. So the full length is used only
+// to confirm a miss, and for the last stretch, which also shows the time after the work.
+func (p *projector) simulate(ctx context.Context, w stretch.Work, s *stretch.Stretch) (*cluster.Cluster, error) {
+	const shortWork, shortest = 200e3, time.Second
+	settings := &p.first.spec.strategy.Settings
+	end := settings.Warmup + settings.Duration
+	full := max(end-time.Duration(w.Begin()), settings.Duration/2)
+	length := full
+	if s.Part != result.LastPart && settings.IsSteadyApartFrom(w.Subject()) {
+		length = min(full, max(shortest, time.Duration(float64(end)*min(1, shortWork/settings.Work()))))
+	}
+	length = max(length, s.Expected+s.Expected/2)
+	for {
+		isShort := length < full
+		spec := p.specFor(w, s, length, isShort)
+		if own := &spec.strategy.Settings; !own.CanRun() || own.Work() > max(leastWork, workFactor*settings.Work()) {
+			return nil, nil
+		}
+		run, builder, err := spec.measure(ctx, p.seed, p.options.Dumps, p.options.Playback)
+		if err != nil {
+			return nil, err
+		}
+		m := measured{run, spec, builder}
+		r, err := p.read(ctx, m, s)
+		if err != nil {
+			return nil, err
+		}
+		r.length = length
+		switch isComplete := s.IsComplete(run); {
+		case isShort && (!isComplete || p.hasNewMiss(r)):
+			length = full
+		case !isComplete && !run.FallsBehind():
+			length *= growth
+		default:
+			p.keep(m, r, isShort)
+			if !isComplete {
+				return nil, nil
+			}
+			return run.Cluster(), nil
+		}
+	}
+}
+
+// specFor returns the run in which stretch s of w goes on for the given time.
+func (p *projector) specFor(w stretch.Work, s *stretch.Stretch, length time.Duration, isShort bool) *runSpec {
+	spec, begin := *p.first.spec, w.Begin()
+	spec.progress, spec.onAdvance = s.Start, nil
+	settings := &spec.strategy.Settings
+	settings.Events = slices.Clone(settings.Events)
+	for i := range settings.Events {
+		if e := &settings.Events[i]; w.Subject() == (result.Ref{Kind: result.EventRef, Name: e.Name}) {
+			if isShort {
+				begin = sim.Time(settings.Warmup)
+			}
+			begin = max(begin, sim.Time(settings.Warmup))
+			e.When = fault.When{At: begin} // An alert that has started the work may no longer fire.
+		}
+	}
+	settings.Duration = time.Duration(begin) + length - settings.Warmup
+	return &spec
+}
+
+// read returns the reading of m, which is the run of s.
+func (p *projector) read(ctx context.Context, m measured, s *stretch.Stretch) (reading, error) {
+	spec := *m.spec
+	spec.quantities = p.judged
+	values, err := spec.values(ctx, p.seed, m.Run)
+	isLast := s != nil && s.Part == result.LastPart
+	latencies := map[int]*clientstats.Histogram{}
+	for i := range values {
+		q := p.judged[i]
+		if p.isAveraged(q) && q.Metric.Info().Quantile > 0 {
+			latencies[i] = m.Latencies(q)
+		}
+		switch extent := p.first.Extent(q); {
+		case extent == collect.Ended:
+			if s != nil {
+				values[i] = math.NaN()
+			}
+		case !isLast && (extent == collect.BeginsLater || q.Metric.Info().OverStretches == metric.Final):
+			values[i] = math.NaN()
+		}
+	}
+	return reading{Stretch: s, values: values, latencies: latencies, length: spec.strategy.Settings.Duration}, err
+}
+
+// misses returns the number of limits on judged quantity i that the given value exceeds.
+func (p *projector) misses(i int, value float64) (n int) {
+	for _, c := range p.limitsOn(p.judged[i]) {
+		if value != unknowable && c.IsExceededBy(value) {
+			n++
+		}
+	}
+	return n
+}
+
+// missed returns the indexes of the judged quantities in which r misses a limit.
+func (p *projector) missed(r reading) (all []int) {
+	for i, q := range p.judged {
+		if !q.WorstCase && !q.Settled && p.misses(i, r.values[i]) > 0 {
+			all = append(all, i)
+		}
+	}
+	return all
+}
+
+// hasNewMiss reports whether r misses a limit that the reported run does not.
+func (p *projector) hasNewMiss(r reading) bool {
+	return slices.ContainsFunc(p.missed(r), func(i int) bool { return p.misses(i, p.worst.values[i]) == 0 })
+}
+
+// keep adds r, the reading of m.
+func (p *projector) keep(m measured, r reading, isShort bool) {
+	p.readings = append(p.readings, r)
+	if !isShort && p.hasNewMiss(r) && len(p.missed(r)) >= len(p.missed(p.worst)) {
+		p.shown, p.worst = m, r
+	}
+	if r.Part == result.LastPart {
+		p.doubts = append(p.doubts, slices.DeleteFunc(p.detect(m), func(f doubt.Finding) bool {
+			// The first run says whether the work itself is in doubt.
+			return slices.ContainsFunc(p.works, func(w stretch.Work) bool { return w.Subject() == f.Subject })
+		})...)
+	}
+}
+
+func (p *projector) detect(m measured) []doubt.Finding {
+	evidence := &doubt.Evidence{Settings: &m.spec.strategy.Settings, Run: m.Run, Outcome: m.Strategy()}
+	return doubt.Detect(evidence, p.limits)
+}
