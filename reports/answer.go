@@ -71,10 +71,10 @@ func resultLines(r *result.Result, conclusion string, more ...string) []doc.Line
 	return lines
 }
 
-// caveats returns the DOUBT, NOT TESTED and SHORT RUN lines of a report.
+// caveats returns the PROJECTED, DOUBT, NOT TESTED and SHORT RUN lines of a report.
 func caveats(r *result.Result) []doc.Line {
-	return slices.Concat(doubtLines(r.Ordered()), findingLines(r, rule.MissedEvent, "NOT TESTED"),
-		findingLines(r, rule.LongCycle, "SHORT RUN"))
+	return slices.Concat(projectedLines(r.Ordered()), doubtLines(r.Ordered()),
+		findingLines(r, rule.MissedEvent, "NOT TESTED"), findingLines(r, rule.LongCycle, "SHORT RUN"))
 }
 
 // findingLines returns a line for each distinct finding of the given rule. It names the

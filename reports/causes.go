@@ -230,5 +230,5 @@ func FormatMeasurement(m result.Measurement) string {
 	case m.AtLeast:
 		return "over " + value
 	}
-	return value
+	return text.About(m.IsProjected, value)
 }

@@ -210,5 +210,5 @@ func metricRow(c *result.Changes, strategy string, m *result.MetricChange) []str
 	if m.IsResource && m.Verdict != result.IsUnknown { // Its tolerance is in percentage points.
 		change = fmt.Sprintf("%+.1f points", 100*(m.After.Mean-m.Before.Mean))
 	}
-	return []string{strategy, m.Label, text.MetricMean(m, m.Before), text.MetricMean(m, m.After), change}
+	return []string{strategy, m.Label, text.MetricBefore(m), text.MetricAfter(m), change}
 }

@@ -261,7 +261,9 @@ func describePrice(s, base *result.Strategy) string {
 		costs = append(costs, extra)
 	}
 	if was, now := migrationTime(base), migrationTime(s); was > 0 && now >= 1.2*was {
-		costs = append(costs, "the migration takes "+text.Micros.Short(now)+" instead of "+text.Micros.Short(was))
+		q := result.QuantityOf(metric.MigrationDuration)
+		costs = append(costs, "the migration takes "+text.Qualify(s.TimingOf(q), text.Micros.Short(now))+
+			" instead of "+text.Qualify(base.TimingOf(q), text.Micros.Short(was)))
 	}
 	if costs == nil {
 		return after // A simulation cannot show that there are none.

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"hotslot/internal/text"
 	"hotslot/result"
 )
 
@@ -18,6 +19,8 @@ func jobsOf(s *result.Strategy) []result.Workload {
 	})
 }
 
+func formatJobTime(j *result.Job) string { return text.About(j.IsProjected, formatLatency(j.Duration)) }
+
 // jobTimes formats the durations of the jobs of s, or returns "" if no strategy of r has a notable one.
 func jobTimes(r *result.Result, s *result.Strategy) string {
 	jobs := slices.DeleteFunc(jobsOf(s), func(w result.Workload) bool {
@@ -28,7 +31,7 @@ func jobTimes(r *result.Result, s *result.Strategy) string {
 	})
 	var all []string
 	for _, w := range jobs {
-		took := formatLatency(w.Job.Duration)
+		took := formatJobTime(w.Job)
 		if w.Job.Unfinished > 0 {
 			took = "unfinished"
 		} else if w.Errors.MostlyFails() {
@@ -59,7 +62,7 @@ func describeSlowerJobs(s, base *result.Strategy) (sentences string) {
 			sentences += " " + subject + " then does not finish within the run."
 		case w.Job.Duration >= max(minNotableJob, factor*old.Job.Duration):
 			sentences += fmt.Sprintf(" %s then takes %s instead of %s.",
-				subject, formatLatency(w.Job.Duration), formatLatency(old.Job.Duration))
+				subject, formatJobTime(w.Job), formatJobTime(old.Job))
 		}
 	}
 	return sentences

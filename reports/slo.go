@@ -45,7 +45,7 @@ func decidingLimits(slo *result.SLO) string {
 // describeMeasured returns the value of t in parentheses, with a leading space, or "" if it goes without saying.
 func describeMeasured(t result.Threshold) string {
 	unit := text.MetricUnit(t.Quantity.Metric, t.Unit)
-	value := unit.Number(float64(t.Value))
+	value := text.About(t.IsProjected, unit.Number(float64(t.Value)))
 	switch {
 	case t.Never && t.Quantity.IsLatency():
 		value = "most operations fail"

@@ -214,5 +214,5 @@ func describeSuspicion(s *result.StrategyChanges) []string {
 }
 
 func describeChange(m *result.MetricChange) string {
-	return fmt.Sprintf("%s went from %s to %s", m.Label, text.MetricMean(m, m.Before), text.MetricMean(m, m.After))
+	return fmt.Sprintf("%s went from %s to %s", m.Label, text.MetricBefore(m), text.MetricAfter(m))
 }

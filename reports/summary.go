@@ -343,11 +343,12 @@ func longestMigration(s *result.Strategy) string {
 // migrationDuration formats the duration of m. If m finished in only some seeds, it says
 // in how many.
 func migrationDuration(m result.Migration) string {
+	took := text.About(m.IsProjected, text.Micros.Mean(m.Duration))
 	switch m.SeedsCompleted {
 	case 0:
 		return "not finished"
 	case m.Seeds:
-		return text.Micros.Mean(m.Duration)
+		return took
 	}
-	return fmt.Sprintf("%s (%d of %d seeds)", text.Micros.Mean(m.Duration), m.SeedsCompleted, m.Seeds)
+	return fmt.Sprintf("%s (%d of %d seeds)", took, m.SeedsCompleted, m.Seeds)
 }

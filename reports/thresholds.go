@@ -101,7 +101,7 @@ func formatValue(t result.Threshold) string {
 	case t.Never:
 		return "never"
 	case t.Unit == "":
-		return text.Exact(t.Mean())
+		return text.About(t.IsProjected, text.Exact(t.Mean()))
 	}
-	return text.MetricUnit(t.Quantity.Metric, t.Unit).Mean(t.Mean())
+	return text.About(t.IsProjected, text.MetricUnit(t.Quantity.Metric, t.Unit).Mean(t.Mean()))
 }

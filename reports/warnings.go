@@ -69,7 +69,7 @@ func describeWarning(s *result.StrategyChanges, w result.ChangeWarning) string {
 		return "the costs cannot be compared without prices in the same currency"
 	case result.MetricAdded:
 		m := s.MetricOf(&w)
-		return m.Label + " is " + text.MetricMean(m, m.After) + ", with no earlier value to compare it with"
+		return m.Label + " is " + text.MetricAfter(m) + ", with no earlier value to compare it with"
 	case result.LoadLowered:
 		if w.After == 0 {
 			return "the workload " + w.Subject + " is no longer tested"

@@ -18,6 +18,14 @@ func MetricMean(m *result.MetricChange, mean result.Mean) string {
 	return MetricUnit(m.Metric, m.Unit).Mean(mean)
 }
 
+// MetricBefore formats the earlier value of m.
+func MetricBefore(m *result.MetricChange) string {
+	return Qualify(m.Timing[0], MetricMean(m, m.Before))
+}
+
+// MetricAfter formats the later value of m.
+func MetricAfter(m *result.MetricChange) string { return Qualify(m.Timing[1], MetricMean(m, m.After)) }
+
 // MetricUnit returns the display unit for a metric, given the unit that a result states for it.
 func MetricUnit(id metric.ID, unit string) Unit {
 	if id.Info().CountsOperations {

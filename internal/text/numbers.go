@@ -297,3 +297,19 @@ func Round(v float64, n int) float64 {
 	}
 	return roundTo(v, Exponent(v, 17)+1-n)
 }
+
+// About marks a formatted value if it is projected rather than measured.
+func About(isProjected bool, value string) string {
+	if isProjected {
+		return "about " + value
+	}
+	return value
+}
+
+// Qualify marks a formatted value unless it is measured in full.
+func Qualify(c result.Timing, value string) string {
+	if c == result.PartialTime && value != Unknown {
+		return "over " + value
+	}
+	return About(c == result.ProjectedTime, value)
+}

@@ -46,7 +46,7 @@ func changeChart(c *result.Changes, m result.MetricChange) *Chart {
 		rows = append(rows, row{
 			name:      s.Name,
 			color:     passColor(mc.WithinTolerance),
-			valueText: text.MetricMean(&mc, mc.Before) + " → " + text.MetricMean(&mc, mc.After),
+			valueText: text.MetricBefore(&mc) + " → " + text.MetricAfter(&mc),
 			note:      text.MetricChange(&mc) + ", " + text.MetricVerdict(&mc),
 		})
 	}

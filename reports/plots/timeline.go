@@ -247,11 +247,15 @@ func (r *run) jobColumns() []column {
 	jobs := map[string]timeline{}
 	var rates []float64
 	var durations []row
+	heading := "Job time (log scale)"
 	for _, t := range r.timelines(result.Quantity{Selector: map[string]string{"workload": name}}) {
 		duration := row{color: t.color, reference: objective.Readings[t.Name].Limit}
 		if w := t.Workload(name); w != nil && w.Series != nil && isJob(*w) && !w.Errors.MostlyFails() {
 			jobs[t.Name], rates = t, append(rates, t.throughput...)
 			duration.value, duration.openEnded = result.One(w.Job.Duration), w.Job.Unfinished > 0
+			if w.Job.IsProjected {
+				heading = "Job time (projected)"
+			}
 		}
 		durations = append(durations, duration)
 	}
@@ -263,7 +267,7 @@ func (r *run) jobColumns() []column {
 			job.drawLine(f, p, job.throughput, false)
 		},
 	}, {
-		heading: "Job time (log scale)",
+		heading: heading,
 		values:  newDotChart(durations),
 	}}
 }
@@ -545,13 +549,17 @@ func (t timeline) drawName(f *figure, y, width float64, g reports.Goal) float64 
 		return w.Job == nil || w.Errors.MostlyFails()
 	})
 	if len(jobs) == 1 && jobs[0].Job.Unfinished == 0 && isPositive(jobs[0].Job.Duration) {
-		add(jobs[0].Name+" takes "+text.Micros.Short(jobs[0].Job.Duration), noteStyle)
+		job := jobs[0].Job
+		add(jobs[0].Name+" takes "+text.About(job.IsProjected, text.Micros.Short(job.Duration)), noteStyle)
+	}
+	if t.Stretch != nil {
+		add("shown: "+reports.DescribeStretch(t.Stretch), noteStyle)
 	}
 	if len(t.Migrations) == 1 {
 		if m := t.Migrations[0]; m.SeedsCompleted < m.Seeds {
 			add("migration unfinished", noteStyle)
 		} else if isPositive(m.Duration.Mean) {
-			add("migration takes "+text.Micros.Short(m.Duration.Mean), noteStyle)
+			add("migration takes "+text.About(m.IsProjected, text.Micros.Short(m.Duration.Mean)), noteStyle)
 		}
 	}
 	return y

@@ -109,10 +109,11 @@ func (o *objective) symptom(s *result.Strategy) *result.Measurement {
 	case s.SLO.Find(worst.Quantity) != nil:
 		t := s.SLO.Find(worst.Quantity)
 		m = result.Measurement{
-			Name:    cmp.Or(t.Label, t.Quantity.String()),
-			Unit:    t.Unit,
-			Never:   t.Never,
-			AtLeast: t.AtLeast,
+			Name:        cmp.Or(t.Label, t.Quantity.String()),
+			Unit:        t.Unit,
+			Never:       t.Never,
+			AtLeast:     t.AtLeast,
+			IsProjected: t.IsProjected,
 		}
 		if !t.Never {
 			m.Value = float64(t.Value)

@@ -164,6 +164,7 @@ func (k *comparer) compareSystems(s *result.StrategyChanges, own *result.Strateg
 func (k *comparer) metrics(old, cur *result.Strategy) (all []result.MetricChange) {
 	for _, q := range result.ComparedQuantities(cur.Workloads) {
 		m := k.metric(q, old.Runs, cur.Runs)
+		m.Timing = [2]result.Timing{old.TimingOf(q), cur.TimingOf(q)}
 		if q.Topic == metric.AboutThroughput && m.Verdict != result.IsUnclear && followsLoad(old, cur) {
 			m.Verdict, m.WithinTolerance = result.FollowsOfferedLoad, true
 		}

@@ -1,0 +1,43 @@
+package reports
+
+import (
+	"fmt"
+	"slices"
+
+	"hotslot/internal/text"
+	"hotslot/reports/doc"
+	"hotslot/result"
+)
+
+const projectedLabel = "PROJECTED"
+
+// DescribeStretch returns a phrase for the point in some work at which s begins, such as "at the end of grow".
+func DescribeStretch(s *result.Stretch) string {
+	if s.Part == result.LastPart {
+		return "at the end of " + s.Of.Name
+	}
+	return fmt.Sprintf("%.0f%% into %s", 100*s.Done, s.Of.Name) + map[result.WorkPart]string{
+		result.BigKeyPart:     ", at the key " + s.Key,
+		result.HotSlotPart:    ", when a hot slot moves",
+		result.FullTargetPart: ", when a node is fullest",
+	}[s.Part]
+}
+
+// projectedLines names the work that was not simulated as a whole, and says which part of it the figures describe.
+func projectedLines(rows []*result.Strategy) (lines []doc.Line) {
+	var names []string
+	var worst messageGroups
+	for _, s := range rows {
+		names = append(names, s.ProjectedWork()...)
+		if s.Stretch != nil {
+			worst.add(s.Name, "the figures are those of the worst stretch, "+DescribeStretch(s.Stretch))
+		}
+	}
+	if names == nil {
+		return worst.lines(projectedLabel)
+	}
+	slices.Sort(names)
+	first := line(projectedLabel, "Stretches of "+text.List(slices.Compact(names))+
+		" were simulated, from start to end. The total time is projected from them.")
+	return append([]doc.Line{first}, worst.lines("")...)
+}
