@@ -8,7 +8,8 @@
 // also prints a shrunk scenario for each kind of failure and exits with status 4. It does the same
 // if an invariant was skipped so often that too few real checks remain.
 //
-// With -doubts, it compares passing scenarios with longer runs and other seeds instead; see README.md.
+// With -doubts, it compares passing scenarios with longer runs and other seeds instead. With -long-work, it
+// compares stretches of reshardings and jobs with whole runs. See README.md.
 package main
 
 import (
@@ -54,7 +55,10 @@ func run(ctx context.Context, args []string, stdout, stderr io.Writer) int {
 	flags.BoolVar(&o.Fixes, "fixes", false, "with -advice, also check that run repeats every option")
 	flags.BoolVar(&o.Doubts, "doubts", false,
 		"compare passes with longer runs and other seeds, instead of checking the simulator")
-	printOnly := flags.Bool("print", false, "with -doubts, only print the scenario of -seed")
+	flags.BoolVar(&o.LongWork, "long-work", false,
+		"compare stretches of reshardings and jobs with whole runs, instead of checking the simulator")
+	flags.StringVar(&o.Cache, "cache", "", "with -long-work, keep the outcomes of the whole runs in this `directory`")
+	printOnly := flags.Bool("print", false, "with -doubts or -long-work, only print the scenario of -seed")
 	flags.StringVar(&o.Match, "match", "",
 		"run only the scenarios whose text matches this `regexp`, such as subscribers|consumers")
 	var shard experiment.Shard
@@ -73,10 +77,12 @@ func run(ctx context.Context, args []string, stdout, stderr io.Writer) int {
 		return fail(2, "-seeds must be at least 1, -duration must be from 0 to 1h, and arguments are not allowed")
 	case (shard.Count == 0) != (*out == ""), *parts != "" && flags.NFlag() > 1:
 		return fail(2, "-shard and -out must be used together, and -merge must be used alone")
-	case o.Doubts && (o.Advice || o.Twice || o.Duration > 0), *printOnly && !o.Doubts:
-		return fail(2, "-doubts cannot be used with -advice, -twice or -duration, and -print needs -doubts")
+	case (o.Doubts || o.LongWork) && (o.Advice || o.Twice || o.Duration > 0), o.Doubts && o.LongWork:
+		return fail(2, "-doubts and -long-work cannot be used with each other, -advice, -twice or -duration")
+	case *printOnly && !o.Doubts && !o.LongWork, o.Cache != "" && !o.LongWork:
+		return fail(2, "-print needs -doubts or -long-work, and -cache needs -long-work")
 	case *printOnly:
-		file, err := swarm.Plausible(ctx, o.Seed)
+		file, err := scenarioFile(ctx, o)
 		if err != nil {
 			return fail(1, err)
 		}
@@ -113,18 +119,30 @@ func run(ctx context.Context, args []string, stdout, stderr io.Writer) int {
 	return status
 }
 
+// scenarioFile returns the scenario of the first seed.
+func scenarioFile(ctx context.Context, o swarm.Options) (string, error) {
+	if o.LongWork {
+		return swarm.LongWorkFile(ctx, o)
+	}
+	return swarm.Plausible(ctx, o.Seed)
+}
+
 // report prints an outcome and returns its exit status.
 func report(w io.Writer, all swarm.Outcome, o swarm.Options) int {
-	if o.Doubts {
+	var shortfalls []string
+	switch {
+	case o.LongWork: // Some seeds may disagree, and each has had its line.
+		fmt.Fprint(w, all.Tally.LongWork())
+		all.Failures, shortfalls = nil, all.Tally.LongWorkShortfalls()
+	case o.Doubts:
 		fmt.Fprint(w, all.Tally.Passes())
-	} else {
+	default:
 		fmt.Fprint(w, all.Tally.Text())
 	}
 	for _, f := range all.Failures {
 		fmt.Fprintf(w, "\n%v\n%s\n", f, f.Scenario)
 	}
-	var shortfalls []string
-	if !o.Advice && !o.Doubts && o.Match == "" && o.Duration == 0 {
+	if !o.Advice && !o.Doubts && !o.LongWork && o.Match == "" && o.Duration == 0 {
 		shortfalls = all.Tally.Shortfalls()
 	}
 	for _, shortfall := range shortfalls {

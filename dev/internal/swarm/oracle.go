@@ -160,6 +160,9 @@ var tightest = map[metric.ID]struct {
 	metric.HitRate:              {5, 0.01, "%"},
 	metric.MemoryUtilizationMax: {80, 0.01, "%"},
 	metric.LostWrites:           {10, 1, ""},
+	metric.EvictedKeys:          {100, 1, ""},
+	metric.MigrationDuration:    {1, 1e6, "s"},
+	metric.JobDuration:          {1, 1e6, "s"},
 }
 
 // withSLO returns d with limits on the given metrics, which leave a random margin over a pilot run. That run has
@@ -176,21 +179,29 @@ func (d draft) withSLO(ctx context.Context, seed uint64, metrics []metric.ID) (d
 	margins := &rng{Stream: sim.NewStream(seed, "margins")}
 	var slo []string
 	for _, t := range r.Assertions {
-		id, value, op := t.Quantity.Metric, float64(t.Value), "<"
-		if id == metric.HitRate {
-			value = 1 - value
+		if limit, ok := limitWithMargin(&t, pick(margins, 1.1, 1.5, 2, 3)); ok {
+			slo = append(slo, fmt.Sprintf(`"%s %s"`, t.Quantity.Metric, limit))
 		}
-		m := tightest[id]
-		limit := max(m.limit, math.Ceil(value/m.unit*pick(margins, 1.1, 1.5, 2, 3)))
-		if math.IsNaN(limit) || math.IsInf(limit, 0) || m.suffix == "%" && limit > 90 {
-			continue
-		}
-		if id == metric.HitRate {
-			limit, op = 100-limit, ">"
-		}
-		slo = append(slo, fmt.Sprintf(`"%s %s %s%s"`, id, op, strconv.FormatFloat(limit, 'f', -1, 64), m.suffix))
 	}
 	return d.set(setting{"", "slo", "[" + strings.Join(slo, ", ") + "]"}), nil
+}
+
+// limitWithMargin returns a condition, such as "< 5ms", that allows margin times the value of t. It returns false
+// if there is no sensible one.
+func limitWithMargin(t *result.Threshold, margin float64) (string, bool) {
+	id, value, op := t.Quantity.Metric, float64(t.Value), "<"
+	if id == metric.HitRate {
+		value = 1 - value
+	}
+	m := tightest[id]
+	limit := max(m.limit, math.Ceil(value/m.unit*margin))
+	if math.IsNaN(limit) || math.IsInf(limit, 0) || m.suffix == "%" && limit > 90 {
+		return "", false
+	}
+	if id == metric.HitRate {
+		limit, op = 100-limit, ">"
+	}
+	return op + " " + strconv.FormatFloat(limit, 'f', -1, 64) + m.suffix, true
 }
 
 // clearMisses describes an objective that d clearly misses, if any, for each column of [Tally.Passes].

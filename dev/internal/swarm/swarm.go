@@ -40,6 +40,8 @@ type Options struct {
 	Advice   bool          // judge the advice on each scenario, instead of checking the simulator
 	Fixes    bool          // with Advice, also judge the recommended fixes, which takes far longer
 	Doubts   bool          // compare passes with longer runs and other seeds, instead of checking the simulator
+	LongWork bool          // compare stretches of long work with whole runs, instead of checking the simulator
+	Cache    string        // with LongWork, a directory that keeps the outcomes of the whole runs; may be empty
 	Match    string        // regular expression that a scenario's text must match; other seeds are skipped
 
 	// MaxEvents, unless it is 0, abandons a run after this many events. Its scenario counts as too large.
@@ -144,6 +146,9 @@ func (o *Options) draft(seed uint64) (draft, *scenario.Scenario) {
 
 // run runs and checks the scenario for one seed, unless its text does not match.
 func (o *Options) run(ctx context.Context, seed uint64, match *regexp.Regexp) (Tally, *Failure) {
+	if o.LongWork {
+		return o.judgeLongWork(ctx, seed, match)
+	}
 	if o.Doubts {
 		return judgeDoubts(ctx, seed, match)
 	}
@@ -217,7 +222,7 @@ func (o *Options) simulate(ctx context.Context, s *scenario.Scenario) (r *result
 // shrink returns a small scenario file that reproduces f. If ctx is canceled, the file
 // starts with a comment saying that it was not fully shrunk.
 func (o *Options) shrink(ctx context.Context, f *Failure) string {
-	if o.Advice || o.Doubts { // Each step would take many runs.
+	if o.Advice || o.Doubts || o.LongWork { // Each step would take many runs.
 		return f.Scenario
 	}
 	d, _ := o.draft(f.Seed)
