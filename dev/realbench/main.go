@@ -25,6 +25,10 @@
 //
 //	make realbench FLAGS='-config memory -server valkey-server'
 //
+// With -config resharding, it times redis-cli --cluster reshard under a light load, and adds a row to resharding.csv.
+//
+//	chrt -f 10 make realbench FLAGS='-config resharding -server valkey-server'
+//
 // With -config advice, it applies the first suggestion of simulate advise for each scenario in
 // the situations directory, and compares the change in the busiest node's CPU time with the
 // prediction. It fails if they disagree. Here the load generator needs real-time priority too.
@@ -67,6 +71,7 @@ type options struct {
 	commands  bool          // measure the cost of commands instead
 	command   string        // the only one to measure; "" for all
 	memory    bool          // measure the memory of keys instead
+	reshard   bool          // measure a resharding instead
 	advice    adviceOptions // used if it has situations
 	libraries []string      // whose load to import instead
 	java      *javaCase     // to measure instead, if not nil
@@ -84,6 +89,8 @@ func main() {
 		return
 	case err == nil && o.commands:
 		err = measureCommands(ctx, o, o.command, os.Stdout)
+	case err == nil && o.reshard:
+		err = measureResharding(ctx, o)
 	case err == nil && o.memory:
 		err = measureMemory(ctx, o, os.Stdout)
 	case err == nil && len(o.advice.situations) > 0:
@@ -109,7 +116,7 @@ func parse(args []string) (o options, err error) {
 		"`NAME` of the experiment: PRIMARIESxREPLICAS_TIMEOUT, with the node\n"+
 			"timeout in ms and an optional _stop suffix to pause instead of kill; or\n"+
 			"a scenario in testdata/scenarios/measured, such as split-4; or mitigations for all of those;\n"+
-			"or memory for the memory of keys of each type and size;\n"+
+			"or memory for the memory of keys of each type and size; or resharding for the time of one;\n"+
 			"or commands for the CPU time of each command, or commands/NAME for one; or advice to check the advice\n"+
 			"for all situations, or advice/PATTERNS for some, such as advice/hot-*,big-hash; or libraries to\n"+
 			"check the advice on live imports, or libraries/NAME for one library; or\n"+
@@ -133,7 +140,8 @@ func parse(args []string) (o options, err error) {
 	kind, command, _ := strings.Cut(*config, "/")
 	o.commands, o.command = kind == "commands", command
 	o.memory = *config == "memory"
-	if o.commands || o.memory || len(o.setups)+len(o.advice.situations)+len(o.libraries) > 0 {
+	o.reshard = *config == "resharding"
+	if o.commands || o.memory || o.reshard || len(o.setups)+len(o.advice.situations)+len(o.libraries) > 0 {
 		// check the port range against the largest setup
 		design, ok = validation.Design{Primaries: 12, Replicas: 1}, true
 	}
