@@ -33,7 +33,8 @@ func TestCompareWithWholeRun(t *testing.T) {
 		want    Tally
 		agrees  bool
 	}{
-		"false pass": {wholeRun{Miss: "p99"}, result.Pass, 0, Tally{wholeMisses: 1, verdicts: 1, falsePasses: 1}, false},
+		"false pass": {wholeRun{Miss: "p99"}, result.Pass, 0,
+			Tally{wholeMisses: 1, verdicts: 1, falsePasses: 1}, false},
 		"false miss": {wholeRun{ClearlyPasses: true}, result.Fail, 0,
 			Tally{wholePasses: 1, verdicts: 1, falseMisses: 1}, false},
 		"close time": {wholeRun{Time: 20}, result.Pass, 24, Tally{completed: 1, verdicts: 1, goodTimes: 1}, true},
