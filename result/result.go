@@ -40,23 +40,25 @@ const Schema = "hotslot.result/5"
 
 // A Result is the outcome of running every strategy of a scenario with every seed.
 type Result struct {
-	Schema         string      `json:"schema"`
-	Scenario       Scenario    `json:"scenario"`
-	Seeds          []uint64    `json:"seeds"`      // seeds that finished under every strategy
-	Order          []string    `json:"order"`      // names of the strategies as every report lists them, baseline first
-	Strategies     []Strategy  `json:"strategies"` // as the scenario declares them
-	Indicator      Indicator   `json:"indicator,omitzero"`
-	Assertions     []Threshold `json:"assertions"` // checks of the model, which are not part of the SLO
-	Simulated      Simulated   `json:"simulated"`
-	Partial        bool        `json:"partial"`    // interrupted before all seeds and cases finished
-	Duration       float64     `json:"duration_s"` // measured time of each run, excluding the warm-up
-	Warmup         float64     `json:"warmup_s"`
-	Dumps          []Dump      `json:"dumps,omitempty"`
-	SeedsRequested int         `json:"seeds_requested"`      // number of seeds requested
-	Auto           *AutoSeeds  `json:"auto_seeds,omitempty"` // nil if the number of seeds was fixed
-	Baseline       int         `json:"baseline"`             // index of the baseline in Strategies
-	Model          Model       `json:"model"`
-	Currency       string      `json:"currency,omitzero"` // empty if the scenario has no prices
+	Schema     string      `json:"schema"`
+	Scenario   Scenario    `json:"scenario"`
+	Seeds      []uint64    `json:"seeds"`      // seeds that finished under every strategy
+	Order      []string    `json:"order"`      // names of the strategies as every report lists them, baseline first
+	Strategies []Strategy  `json:"strategies"` // as the scenario declares them
+	Indicator  Indicator   `json:"indicator,omitzero"`
+	Assertions []Threshold `json:"assertions"` // checks of the model, which are not part of the SLO
+	Simulated  Simulated   `json:"simulated"`
+	// Unreported is the further work of the runs that have only tested doubts.
+	Unreported     Simulated  `json:"-"`
+	Partial        bool       `json:"partial"`    // interrupted before all seeds and cases finished
+	Duration       float64    `json:"duration_s"` // measured time of each run, excluding the warm-up
+	Warmup         float64    `json:"warmup_s"`
+	Dumps          []Dump     `json:"dumps,omitempty"`
+	SeedsRequested int        `json:"seeds_requested"`      // number of seeds requested
+	Auto           *AutoSeeds `json:"auto_seeds,omitempty"` // nil if the number of seeds was fixed
+	Baseline       int        `json:"baseline"`             // index of the baseline in Strategies
+	Model          Model      `json:"model"`
+	Currency       string     `json:"currency,omitzero"` // empty if the scenario has no prices
 
 	Events []RunEvent `json:"-"` // events of every run, if requested; saved in a separate file
 

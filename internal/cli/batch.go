@@ -204,7 +204,7 @@ func (b *batch) bugReportHint(file string, err error) string {
 // describeSpeed describes how fast the simulation ran.
 func describeSpeed(r *result.Result, elapsed time.Duration) string {
 	seconds := max(elapsed, time.Microsecond).Seconds()
+	operations, simulated := r.Simulated.Operations+r.Unreported.Operations, r.Simulated.Seconds+r.Unreported.Seconds
 	return fmt.Sprintf("simulated %s operations in %.2f s (%.2f million per second, %.2fx real time)",
-		text.Integer(r.Simulated.Operations), seconds,
-		float64(r.Simulated.Operations)/1e6/seconds, r.Simulated.Seconds/seconds)
+		text.Integer(operations), seconds, float64(operations)/1e6/seconds, simulated/seconds)
 }

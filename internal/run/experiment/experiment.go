@@ -350,9 +350,7 @@ func (e *experiment) result(partial bool) *result.Result {
 	paired := e.samplesFor(finished)
 	for i, p := range e.specs {
 		for _, sample := range paired[i] {
-			r.Simulated.Operations += sample.operations
-			r.Simulated.Events += sample.events
-			r.Simulated.Seconds += (p.strategy.Settings.Warmup + p.strategy.Settings.Duration).Seconds()
+			p.addWork(&r.Simulated, sample)
 			r.Events = append(r.Events, sample.lines...)
 			r.Dumps = append(r.Dumps, sample.dumps...)
 		}
@@ -385,6 +383,13 @@ func (e *experiment) result(partial bool) *result.Result {
 	}
 	ranking.Order(r)
 	return r
+}
+
+// addWork adds the size of one run of p to the total.
+func (p *runSpec) addWork(total *result.Simulated, run *sample) {
+	total.Operations += run.operations
+	total.Events += run.events
+	total.Seconds += (p.strategy.Settings.Warmup + p.strategy.Settings.Duration).Seconds()
 }
 
 // judgeStrategies gives each strategy of r its verdict, and compares it with the baseline.

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"math"
 	"slices"
 	"time"
 
@@ -44,8 +45,9 @@ const (
 // A settler holds an experiment whose doubts are being settled.
 type settler struct {
 	*experiment
-	outcome *result.Result
-	budget  float64
+	outcome   *result.Result
+	budget    float64
+	simulated result.Simulated // by the original runs and all tests
 }
 
 // settle returns r, the result of e, with as many of its doubts settled as the budget allows. If there is an error,
@@ -55,7 +57,7 @@ func (e *experiment) settle(ctx context.Context, r *result.Result) (*result.Resu
 	if !slices.ContainsFunc(r.Strategies, isOpen) {
 		return r, nil
 	}
-	s := &settler{experiment: e, outcome: r}
+	s := &settler{experiment: e, outcome: r, simulated: r.Simulated}
 	for _, p := range e.specs {
 		s.budget += float64(workFactor * p.strategy.Settings.Work() * float64(e.scenario.Seeds))
 	}
@@ -64,6 +66,9 @@ func (e *experiment) settle(ctx context.Context, r *result.Result) (*result.Resu
 	if err == nil {
 		err = s.settleAll(ctx, result.TimeRoot, "duration", s.runOn)
 	}
+	reported := s.outcome.Simulated
+	s.outcome.Unreported = result.Simulated{Operations: s.simulated.Operations - reported.Operations,
+		Events: s.simulated.Events - reported.Events, Seconds: s.simulated.Seconds - reported.Seconds}
 	ranking.Order(s.outcome)
 	return s.outcome, err
 }
@@ -140,7 +145,7 @@ func (s *settler) runOn(ctx context.Context, i int) (*experiment, error) {
 			return nil, err
 		}
 		later, runs := longer.judgeAlone(i, 1)
-		if missed := laterMisses(slo, &later); len(missed) > 0 {
+		if missed := laterMisses(slo, &later, s.timesAsLong(longer, i)); len(missed) > 0 {
 			refute(slo, result.TimeRoot, missed[0], s.extent(d, 0))
 			return longer, nil
 		}
@@ -153,13 +158,19 @@ func (s *settler) runOn(ctx context.Context, i int) (*experiment, error) {
 	return nil, nil
 }
 
-// laterMisses returns the limits that a longer run misses, apart from those that its length alone may explain. Such a
-// limit still counts if a doubt about time in the first run concerns it, and its periods cannot be judged instead.
-func laterMisses(first, later *result.SLO) []result.Threshold {
+// laterMisses returns the limits that a run misses which is the given times as long as the first, apart from those that
+// its length alone explains. For a count, that is what the first run's rate adds in the further time. Any other limit
+// that depends on the length counts only if a doubt about time in the first run concerns it.
+func laterMisses(first, later *result.SLO, times float64) []result.Threshold {
 	aboutTime := first.Doubts.Where(func(d result.Doubt) bool { return d.Root == result.TimeRoot })
 	return slices.DeleteFunc(later.With(result.Fail), func(t result.Threshold) bool {
-		isJudgedByPeriod := limitsCount(t.Condition) && hasPeriods(t.Condition)
-		return isJudgedByPeriod || dependsOnLength(t.Condition) && !aboutTime.Concern(t.Expr)
+		i := slices.IndexFunc(first.Thresholds, func(u result.Threshold) bool { return u.Expr == t.Expr })
+		if i < 0 || !limitsCount(t.Condition) || !hasPeriods(t.Condition) {
+			return dependsOnLength(t.Condition) && !aboutTime.Concern(t.Expr)
+		}
+		usual := float64(first.Thresholds[i].Value)
+		usual += float64(3 * math.Sqrt(usual)) // standard deviations of a count
+		return !t.IsExceededBy(float64(t.Value) - float64(usual*(times-1)))
 	})
 }
 
@@ -182,27 +193,36 @@ func hasPeriods(c result.Condition) bool {
 	return !c.Quantity.HasWindow() && info.AcceptsWindow() && !info.RepeatsRun()
 }
 
-// laterLimits repeats the limits that are in doubt about strategy i for each later period of a run with duration d.
-// A period is as long as the original run, so that it dilutes the harm no more, unless that would make too many.
+// laterLimits repeats the limits that are in doubt about strategy i, and those on counts, for each later period of a run
+// with duration d. The last periods, where the harm is expected, are as long as the original run, so that they dilute
+// it no more. Earlier ones are longer if there would be too many, and then do not suit a count.
 func (s *settler) laterLimits(i int, d time.Duration) (all []threshold.Threshold) {
-	const mostPeriods = 64
+	const mostPeriods = 64 // of each length
 	st := &s.specs[i].strategy
-	first, end := st.Settings.Warmup+st.Settings.Duration, st.Settings.Warmup+d
+	warmup, length := st.Settings.Warmup, st.Settings.Duration
+	first, end := warmup+length, warmup+d
+	late := max(first, end-mostPeriods*length)
 	for _, t := range s.scenario.SLOOf(st.Name) {
-		length := max(st.Settings.Duration, (d/mostPeriods).Truncate(time.Second)+time.Second)
-		switch {
-		case !hasPeriods(t.Condition) || !s.slo(i).Testable(result.TimeRoot).Concern(t.Expr):
-			continue
-		case limitsCount(t.Condition): // Longer periods would have more, so only the last ones are judged.
-			length = st.Settings.Duration
-		case dependsOnLength(t.Condition):
-			continue
+		add := func(from, to, length time.Duration) {
+			for ; to > from; to -= length {
+				all = append(all, t.ForPeak(result.Window{From: max(warmup, to-length), To: to}))
+			}
 		}
-		for to := end; to > max(first, end-mostPeriods*length); to -= length {
-			all = append(all, t.ForPeak(result.Window{From: max(st.Settings.Warmup, to-length), To: to}))
+		switch {
+		case !hasPeriods(t.Condition):
+		case limitsCount(t.Condition):
+			add(late, end, length)
+		case !dependsOnLength(t.Condition) && s.slo(i).Testable(result.TimeRoot).Concern(t.Expr):
+			add(late, end, length)
+			add(first, late, max(length, ((late-first)/mostPeriods).Truncate(time.Second)+time.Second))
 		}
 	}
 	return all
+}
+
+// timesAsLong returns the duration of strategy i in e, as a multiple of its current one.
+func (s *settler) timesAsLong(e *experiment, i int) float64 {
+	return e.specs[i].strategy.Settings.Duration.Seconds() / s.specs[i].strategy.Settings.Duration.Seconds()
 }
 
 // worstPeriod returns the limit among e.laterPeriods that the runs miss by the most, or nil if they miss none.
@@ -220,8 +240,8 @@ func (e *experiment) worstPeriod(runs [][]*sample) (worst *result.Threshold) {
 // that it no longer has go, unless it has no verdict.
 func keepPending(slo, later *result.SLO, tried, next result.Extent) {
 	isUndecided := len(later.With(result.Inconclusive)) > 0 || later.Gaps() != nil
-	for j := range slo.Doubts {
-		d := &slo.Doubts[j]
+	var pending result.Doubts
+	for _, d := range slo.Doubts {
 		switch {
 		case !d.IsTestable(result.TimeRoot) || d.Needs.DurationS > tried.DurationS:
 		case isUndecided || d.UntilS == 0 && later.Doubts.Has(d.Kind):
@@ -229,11 +249,12 @@ func keepPending(slo, later *result.SLO, tried, next result.Extent) {
 		case later.Doubts.Has(d.Kind):
 			d.Needs, d.OutlastsS = result.Extent{}, tried.DurationS
 		default:
-			d.Kind = ""
+			continue
 		}
+		pending = append(pending, d)
 	}
-	isNew := func(d result.Doubt) bool { return d.IsTestable(result.TimeRoot) && !slo.Doubts.Has(d.Kind) }
-	slo.Doubts = append(slo.Doubts.Without(""), later.Doubts.Where(isNew)...)
+	isNew := func(d result.Doubt) bool { return d.IsTestable(result.TimeRoot) && !pending.Has(d.Kind) }
+	slo.Doubts = append(pending, later.Doubts.Where(isNew)...)
 }
 
 // addSeeds gives strategy i more seeds, until they agree on a verdict.
@@ -287,7 +308,7 @@ func (s *settler) adopt(ctx context.Context, e *experiment, root result.Root) (b
 	}
 	r := e.result(false)
 	if root == result.TimeRoot {
-		if s.isDistortedBy(r) {
+		if s.isDistortedBy(e, r) {
 			return false, nil
 		}
 		for i := range r.Strategies {
@@ -300,13 +321,13 @@ func (s *settler) adopt(ctx context.Context, e *experiment, root result.Root) (b
 	return true, nil
 }
 
-// isDistortedBy reports whether r, the result of longer runs, changes anything but to show a miss that comes later.
+// isDistortedBy reports whether r, the result of the longer e, changes anything but to show a miss that comes later.
 // It may dilute a miss or the harm of an untested doubt, or miss a limit by its length alone.
-func (s *settler) isDistortedBy(r *result.Result) bool {
+func (s *settler) isDistortedBy(e *experiment, r *result.Result) bool {
 	for i := range r.Strategies {
 		now, was := &r.Strategies[i].SLO, s.slo(i)
 		isSame := now.Verdict == was.Verdict && was.Testable(result.TimeRoot).NotIn(now.Doubts) == nil
-		if !isSame && len(laterMisses(was, now)) == 0 {
+		if !isSame && len(laterMisses(was, now, s.timesAsLong(e, i))) == 0 {
 			return true
 		}
 	}
@@ -328,6 +349,7 @@ const allStrategies = -1
 func (s *settler) simulate(ctx context.Context, e *experiment, i, seeds int) (isDone bool, err error) {
 	selects := func(strategy, seed int) bool { return (i == allStrategies || strategy == i) && seed < seeds }
 	var work float64
+	var lacking [][2]int // indexes of a strategy and a seed
 	for strategy, p := range e.specs {
 		for seed, run := range e.samples[strategy] {
 			if run != nil || !selects(strategy, seed) {
@@ -337,6 +359,7 @@ func (s *settler) simulate(ctx context.Context, e *experiment, i, seeds int) (is
 				return false, nil
 			}
 			work += p.strategy.Settings.Work()
+			lacking = append(lacking, [2]int{strategy, seed})
 		}
 	}
 	if work > s.budget {
@@ -345,6 +368,11 @@ func (s *settler) simulate(ctx context.Context, e *experiment, i, seeds int) (is
 	s.budget -= work
 	e.selects = selects
 	err = cmp.Or(e.runAll(ctx, 0), e.overruns.first())
+	for _, at := range lacking {
+		if run := e.samples[at[0]][at[1]]; run != nil {
+			e.specs[at[0]].addWork(&s.simulated, run)
+		}
+	}
 	if errors.Is(err, cluster.ErrTooLarge) {
 		return false, nil
 	}

@@ -28,6 +28,8 @@ func TestSettling(t *testing.T) {
 	const p99, recovery = "slo = ['p99 < 200ms']\n", "slo = ['recovery_time < 3800ms']\n"
 	const absent = "workload.x = { kind = 'keys', keys = 'x', prefill = 0, rate = '20/s', mix = { exists = 1 } }\n"
 	ttl := func(d string) string { return strings.Replace(stampede, "30s", d, 1) }
+	quick := strings.NewReplacer("100ms", "1ms", "100/s", "50/s").Replace(stampede)
+	brief := strings.NewReplacer("30s", "70m", "1h", "24h").Replace(quick)
 	for _, test := range []struct {
 		name, text string
 		settling   Settling
@@ -52,7 +54,11 @@ func TestSettling(t *testing.T) {
 			verdict: result.Pass, inDoubt: true, duration: 10, runs: 1},
 		{name: "harmless", text: "slo = ['p99 < 10s']\n" + stampede, verdict: result.Pass, duration: 10, runs: 2},
 		{name: "diluted by the longer run", text: p99 + ttl("15m"), verdict: result.Inconclusive, duration: 10},
+		{name: "diluted by a longer period", text: "slo = ['hit_rate > 90%']\n" + brief,
+			verdict: result.Inconclusive, duration: 10},
 
+		{name: "count of one incident", text: "slo = ['misses < 150']\nduration = '2s'\n" + quick,
+			verdict: result.Inconclusive, duration: 2},
 		{name: "count in each period", text: "slo = ['misses < 700', 'p99 < 10s']\n" + absent + stampede,
 			verdict: result.Pass, duration: 10, runs: 2},
 
@@ -124,5 +130,13 @@ origin = { query_time = "1ms", ttl = "24h" }
 origin = { query_time = "1ms", ttl = "24h" }`), Options{})
 	if r.Order[1] != "free" || r.Strategy("free").SLO.IsInDoubt() || !r.Strategy("add-shards").SLO.IsInDoubt() {
 		t.Errorf("got the order %v, and %+v for free", r.Order, r.Strategy("free").SLO.Doubts)
+	}
+}
+
+// The longer run has about 4,100 operations and the job.
+func TestSettlingCountsItsOperations(t *testing.T) {
+	r := run(t, parse(t, "slo = ['p99 < 10s']\n"+stampede), Options{})
+	if got := r.Unreported; got.Operations < 4000 || got.Seconds != 41 {
+		t.Errorf("got %+v, want the work of the longer run", got)
 	}
 }
