@@ -38,7 +38,7 @@ func TestWhichKeysAreSimulated(t *testing.T) {
 	for _, test := range []struct{ name, set, want string }{
 		{"plain reads", "", "sample"},
 		{"a million keys", "workload.w.count=1000000", "all"},
-		{"a migration", "event.e.at=1s event.e.do=rebalance", "all"},
+		{"a migration", "event.e.at=1s event.e.do=rebalance", "sample"},
 		{"a limit on latency", `slo=["p99<1ms"]`, "sample"},
 		{"a limit on misses", hitRate, "all"},
 		{"few deletes", "workload.w.mix={get=0.9,del=0.1}", "sample"},

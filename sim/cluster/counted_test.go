@@ -25,7 +25,7 @@ func countedConfig() Config {
 func TestCountedKeysAreConserved(t *testing.T) {
 	source, target := selectNodes(fault.AtPrimary, 0), selectNodes(fault.AtPrimary, 1)
 	for name, e := range map[string]fault.Event{
-		"cancel":            {Do: fault.DoCancel, EndsEvent: "move"},
+		"cancel":            {Do: fault.DoInterruptMigration, EndsEvent: "move"},
 		"source restarts":   {Do: fault.DoKill, Nodes: source, For: 100 * time.Millisecond, KeepData: true},
 		"source fails over": {Do: fault.DoKill, Nodes: source, For: 4 * time.Second},
 		"target fails over": {Do: fault.DoKill, Nodes: target, For: 4 * time.Second},

@@ -33,7 +33,7 @@ event.move = { at = "100ms", do = "move-slots", slots = "0-499", node = "primary
 		{"evicting target", evicts, usual + "evicted_keys"},
 		{"atomic", atomic, usual},
 		{"atomic, evicting target", evicts + atomic, usual + "evicted_keys"},
-		{"redirects", "workload.w.rate=50k/s", "moved.count p99"},
+		{"redirects", "workload.w.rate=20k/s", "moved.count p99"},
 		{"one hash table", "cluster.version=redis-7.0", usual},
 		{"slow link", "network.node_bandwidth=4MB/s", usual + "p99"},
 		{"hashes", "workload.w.elements=2000 workload.w.value_size=10B workload.w.mix={hget=1} event.move.slots=0-199",
@@ -48,16 +48,19 @@ event.move = { at = "100ms", do = "move-slots", slots = "0-499", node = "primary
 			metrics := strings.Fields(tt.metrics)
 			text := file + fmt.Sprintf(`assertions.baseline = ["%s > 0"]`, strings.Join(metrics, ` > 0", "`))
 			s := load(t, "counted.toml", text, strings.Fields(tt.set)...)
-			sampled, err := s.Apply(scenario.Variant{Abridgment: scenario.Abridgment{KeysAbove: 10_000}})
-			if err != nil || sampled.Strategies[0].Settings.Workloads[0].StoredKeys() != 10_000 {
+			keys := 10_000
+			if metrics[0] == "moved.count" { // A slot without simulated keys has no traffic to redirect.
+				keys = 50_000
+			}
+			sampled, err := s.Apply(scenario.Variant{Abridgment: scenario.Abridgment{KeysAbove: keys}})
+			if err != nil || sampled.Strategies[0].Settings.Workloads[0].StoredKeys() != keys {
 				t.Fatalf("the keys are not sampled: %v", err)
 			}
 			all, counted := run(t, s, Options{}), run(t, sampled, Options{})
 			for j, name := range metrics {
 				got, want := float64(counted.Assertions[j].Value), float64(all.Assertions[j].Value)
-				t.Logf("%s = %.4g, and %.4g with all keys", name, got, want)
-				if !(math.Abs(got/want-1) < 0.1) {
-					t.Errorf("%s differs by more than 10%%", name)
+				if !(math.Abs(got/want-1) < 0.05) {
+					t.Errorf("%s = %.4g, but %.4g with all keys", name, got, want)
 				}
 			}
 		})
