@@ -80,9 +80,9 @@ func withVoids(statement string, doubts result.Doubts) string {
 
 // standingDoubts returns the doubts that bear on a verdict without being the reason for it.
 func standingDoubts(slo *result.SLO) result.Doubts {
+	suggested := slo.Needs().DurationS // by an inconclusive verdict
 	return slo.Doubts.Where(func(d result.Doubt) bool {
-		// The longer run that an inconclusive verdict asks for will have doubts about time of its own.
-		isCovered := d.Effect == result.Voids || d.Root == result.TimeRoot && slo.Needs().DurationS > 0
+		isCovered := d.Effect == result.Voids || d.Needs.DurationS > 0 && d.Needs.DurationS <= suggested
 		return !d.IsMoot && (slo.Verdict == result.Fail || !isCovered)
 	})
 }

@@ -106,15 +106,21 @@ func incomparableMetrics(metrics []result.MetricChange) (all []result.ChangeWarn
 	return all
 }
 
-// newDoubts returns a warning for each kind of doubt that marks the pass of a strategy only in its later version, or
-// for more workloads. The earlier one is nil if the strategy is new.
+// newDoubts returns a warning for each kind of doubt that marks a strategy only in its later version, or for more
+// workloads. The earlier one is nil if the strategy is new. A strategy that fails or no longer passes needs no warning.
 func newDoubts(was, is *result.Strategy) (all []result.ChangeWarning) {
-	for _, d := range is.SLO.Doubts.With(result.Marks) {
+	isStillOpen := is.SLO.Verdict == result.Inconclusive && was != nil && !was.SLO.IsMet()
+	if !is.SLO.IsMet() && !isStillOpen {
+		return nil
+	}
+	for _, d := range is.SLO.Doubts {
+		// All doubts that a run has tested get its first miss, so a known miss can stand in for a new one.
+		marks := d.Effect == result.Marks || isStillOpen && d.Missed != nil && was.SLO.HiddenMiss() != nil
 		covers := func(old result.Doubt) bool { // Count the workloads, because they may have been renamed.
 			return old.Kind == d.Kind &&
 				(len(d.Subjects) <= len(old.Subjects) || d.Subjects[0].Kind != result.WorkloadRef)
 		}
-		if is.SLO.IsMet() && (was == nil || !slices.ContainsFunc(was.SLO.Doubts, covers)) {
+		if marks && (was == nil || !slices.ContainsFunc(was.SLO.Doubts, covers)) {
 			all = append(all, result.ChangeWarning{Kind: result.DoubtAdded, Subject: string(d.Kind)})
 		}
 	}
