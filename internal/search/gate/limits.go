@@ -103,12 +103,23 @@ func (k *comparer) isNewGap(was *result.SLO, d result.Doubt) bool {
 	case after == nil:
 		return !was.Gaps().Has(d.Kind, d.Subjects...)
 	case before == nil: // If it misses anyway, its doubts have not been tested.
-		return was.Verdict != result.Fail || d.Root == result.TimeRoot && !was.Doubts.Has(d.Kind)
+		return was.Verdict != result.Fail || !mayMiss(was, *after, d.Kind)
 	case before.AtPeak != after.AtPeak: // A miss of the whole run is worse than that of one period.
 		return before.AtPeak
 	}
 	return before.Quantity.Metric != after.Quantity.Metric ||
 		k.further(after.Condition, []float64{float64(before.Value)}, []float64{float64(after.Value)}) != result.IsSame
+}
+
+// mayMiss reports whether slo has a limit like missed, and fails it or has a doubt of the given kind about it.
+func mayMiss(slo *result.SLO, missed result.Threshold, kind result.DoubtKind) bool {
+	doubts := slo.Doubts.Where(func(d result.Doubt) bool { return d.Kind == kind })
+	if missed.AtPeak && slo.Find(missed.Quantity) == nil { // It repeats a limit for one period of the longer run.
+		missed.Quantity.Window = result.Window{}
+	}
+	return slices.ContainsFunc(slo.Thresholds, func(t result.Threshold) bool {
+		return t.Quantity.Equal(missed.Quantity) && (t.Verdict == result.Fail || doubts.Concern(t.Expr))
+	})
 }
 
 // valuesOf returns the values by which to tell how far s misses t.
