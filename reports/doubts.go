@@ -149,10 +149,14 @@ func Mark(v result.Verdict, doubts result.Doubts) string {
 
 // describeKnownDoubts describes the standing doubts about the later version of s, apart from those that are warnings.
 func describeKnownDoubts(s *result.StrategyChanges) []string {
-	if s.After == nil {
-		return nil
-	}
-	return DescribeDoubts(standingDoubts(&s.After.SLO).Where(func(d result.Doubt) bool {
+	return DescribeDoubts(standingDoubts(&laterVersion(s).SLO).Where(func(d result.Doubt) bool {
 		return !slices.Contains(s.Warnings, result.ChangeWarning{Kind: result.DoubtAdded, Subject: string(d.Kind)})
 	}))
+}
+
+// laterVersion returns a copy of the later version of s that also has the doubts about its failure tests.
+func laterVersion(s *result.StrategyChanges) *result.Strategy {
+	later := *cmp.Or(s.After, new(result.Strategy))
+	later.SLO.Doubts = s.Doubts
+	return &later
 }

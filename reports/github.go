@@ -1,7 +1,6 @@
 package reports
 
 import (
-	"cmp"
 	"fmt"
 	"io"
 	"slices"
@@ -56,7 +55,7 @@ func GitHubChanges(w io.Writer, path string, c *result.Changes) error {
 	c = result.Rounded(c)
 	var later []*result.Strategy
 	for _, s := range c.Strategies {
-		later = append(later, cmp.Or(s.After, new(result.Strategy)))
+		later = append(later, laterVersion(&s))
 	}
 	var b strings.Builder
 	annotateDoubts(&b, path, c.After.SLOLine, doubtLines(later))

@@ -57,7 +57,7 @@ type StrategyChanges struct {
 	Name string `json:"name"`
 	// Misses lists what keeps the second version from passing "simulate run".
 	Misses []Miss `json:"misses"`
-	Doubts Doubts `json:"doubts,omitempty"` // about the second version
+	Doubts Doubts `json:"doubts,omitempty"` // about the second version and its failure tests
 	// IsCompared is false for a new strategy, and for a what-if: one that is not the baseline and may miss the SLO in
 	// both versions. The remaining fields are then empty, apart from the warnings about its assertions.
 	IsCompared bool `json:"compared"`
@@ -176,6 +176,9 @@ type RecoveryChange struct {
 	Fails  bool `json:"fails"`  // more seeds end worse or are slower than chance explains, and that is not accepted
 
 	Accepted bool `json:"accepted,omitzero"` // it would fail or warn without its [Approval]
+
+	// Doubts are about the model and the input of the second version's tests. They are saved with its other doubts.
+	Doubts Doubts `json:"-"`
 }
 
 // Warns reports whether some seeds end worse, but so few that it may be chance.

@@ -63,6 +63,9 @@ const (
 	InputRoot  Root = "input"  // the scenario rests on a default, an estimate or an invention
 )
 
+// IsInSetup reports whether r is the model or the input, so that no further run could settle its doubts.
+func (r Root) IsInSetup() bool { return r == ModelRoot || r == InputRoot }
+
 // A DoubtEffect says what a [Doubt] does to a verdict.
 type DoubtEffect string
 
@@ -129,6 +132,11 @@ func (all Doubts) Has(kind DoubtKind, subjects ...Ref) bool {
 // NotIn returns the doubts that have a kind or a subject that the others lack.
 func (all Doubts) NotIn(others Doubts) Doubts {
 	return all.Where(func(d Doubt) bool { return !others.Has(d.Kind, d.Subjects...) })
+}
+
+// Plus returns a new list of the doubts, followed by those of the others whose kind they lack.
+func (all Doubts) Plus(others Doubts) Doubts {
+	return slices.Concat(all, others.Where(func(d Doubt) bool { return !all.Has(d.Kind) }))
 }
 
 // Gaps returns the doubts that rule out a pass because of something that the runs have not measured, even if they are

@@ -379,7 +379,7 @@ func (p *Plan) Doubts() (doubts Doubts) {
 		if s.Failure != nil {
 			checks = append(checks, s.Failure)
 		}
-		doubts = append(doubts, checks.Doubts().Where(func(d Doubt) bool { return !doubts.Has(d.Kind) })...)
+		doubts = doubts.Plus(checks.Doubts())
 	}
 	return doubts.Without(EstimatedSpeed, EstimatedIO)
 }

@@ -82,7 +82,7 @@ func (l *Lab) CompareRecoveries(ctx context.Context, versions [2]Version, tolera
 	}
 	var changes []result.RecoveryChange
 	for _, c := range comparisons {
-		c.change.Loss = c.loss
+		c.change.Loss, c.change.Doubts = c.loss, c.doubts
 		changes = append(changes, c.change)
 	}
 	return changes, nil
@@ -160,6 +160,7 @@ type comparison struct {
 	loss   result.Loss
 	probes [2][]Trial
 	worst  [2][]result.Recovery // by seed
+	doubts result.Doubts        // about the later version
 	change result.RecoveryChange
 }
 
@@ -195,11 +196,28 @@ func (l *Lab) runSeeds(ctx context.Context, comparisons []*comparison, first uin
 		for range n {
 			for i, probes := range c.probes {
 				c.worst[i] = append(c.worst[i], worstOf(results[:len(probes)]))
+				if i == 1 {
+					c.doubts = c.doubts.Plus(doubtsOf(results[:len(probes)]))
+				}
 				results = results[len(probes):]
 			}
 		}
 	}
 	return nil
+}
+
+// doubtsOf returns the doubts about the model and the input of some probes. They only inform, because the verdict on
+// the SLO does not rest on a probe.
+func doubtsOf(results []*result.Result) (all result.Doubts) {
+	for _, r := range results {
+		for _, d := range r.Strategies[0].SLO.Doubts {
+			if d.Root.IsInSetup() && !all.Has(d.Kind) {
+				d.Effect, d.IsMoot = result.Informs, false
+				all = append(all, d)
+			}
+		}
+	}
+	return all
 }
 
 // judge compares equally many seeds of each version. It pairs them by rank, so good and bad luck cancel out.

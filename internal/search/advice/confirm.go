@@ -133,8 +133,9 @@ func (a *advisor) testDoubts(c *Candidate, _ *result.Retest) (failure string, er
 	if tested.Gaps(result.TimeRoot) != nil {
 		return missesLater, nil
 	}
+	isAboutSetup := func(d result.Doubt) bool { return d.Root.IsInSetup() } // It may come from a failure test.
 	for _, slo := range []*result.SLO{&c.Result.SLO, &cmp.Or(c.screened, c).Result.SLO} {
-		slo.Doubts = tested.Doubts
+		slo.Doubts = tested.Doubts.Plus(slo.Doubts.Where(isAboutSetup))
 		slo.Decide()
 	}
 	return "", nil
@@ -299,6 +300,9 @@ func (a *advisor) compareRecoveries(c *Candidate, runs *result.Retest) (failure 
 	}, 0)
 	if err := cmp.Or(context.Cause(a.ctx), err); err != nil {
 		return "", err
+	}
+	for _, change := range changes {
+		c.Result.SLO.Doubts = c.Result.SLO.Doubts.Plus(change.Doubts)
 	}
 	var slower string
 	// Start with the host crash, which comes last, so that a caveat quotes the most familiar failure.

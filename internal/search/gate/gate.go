@@ -105,6 +105,9 @@ func Judge(ctx context.Context, l *lab.Lab, scenarios [2]*scenario.Scenario, res
 		if err != nil {
 			return nil, fmt.Errorf("testing failures, which --no-failures skips: %w", err)
 		}
+		for _, change := range changes {
+			s.Doubts = s.Doubts.Plus(change.Doubts)
+		}
 		s.Recoveries = slices.DeleteFunc(slices.Clone(changes), func(r result.RecoveryChange) bool {
 			return r.Loss == result.HostLoss && !isNews(r, changes)
 		})
