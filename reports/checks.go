@@ -75,18 +75,21 @@ func FailureReason(r *result.Result) string {
 
 // runStatus returns the first line of a pull request comment on one or more results: pass or fail, with the reason.
 func runStatus(results ...*result.Result) string {
-	var failed, open []string
+	var failed, open, doubted []string
 	for _, r := range results {
-		reason := FailureReason(r)
+		reason := cmp.Or(FailureReason(r), describePassesInDoubt(r))
 		if reason == "" {
 			continue
 		}
 		if len(results) > 1 {
 			reason = "in " + r.Scenario.File + ", " + reason
 		}
-		if r.Outcome() == result.Fail {
+		switch {
+		case r.Outcome() == result.Fail:
 			failed = append(failed, reason)
-		} else {
+		case FailureReason(r) == "":
+			doubted = append(doubted, reason)
+		default:
 			open = append(open, reason)
 		}
 	}
@@ -95,6 +98,8 @@ func runStatus(results ...*result.Result) string {
 		return "Failed: " + strings.Join(failed, "; ")
 	case open != nil:
 		return "Inconclusive: " + strings.Join(open, "; ")
+	case doubted != nil:
+		return "Passed: " + strings.Join(doubted, "; ")
 	}
 	return "Passed"
 }

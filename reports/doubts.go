@@ -139,12 +139,33 @@ func doubtClause(slo *result.SLO) string {
 	return ", with a doubt about " + text.List(titles)
 }
 
+// describePassesInDoubt says in a clause which strategies of r pass with a doubt. It returns "" if none does.
+func describePassesInDoubt(r *result.Result) string {
+	var names []string
+	var doubts result.Doubts
+	for _, s := range r.Ordered() {
+		if s.SLO.IsInDoubt() {
+			names, doubts = append(names, s.Name), doubts.Plus(s.SLO.Doubts.With(result.Marks))
+		}
+	}
+	if names == nil {
+		return ""
+	}
+	return "the SLO is met by " + text.FirstFew(names) + doubtClause(&result.SLO{Verdict: result.Pass, Doubts: doubts})
+}
+
 // Mark returns the symbol for a verdict in a table. A tick is followed by a question mark if a doubt marks it.
 func Mark(v result.Verdict, doubts result.Doubts) string {
 	if v == result.Pass && doubts.With(result.Marks) != nil {
 		return verdictMark(v) + "?"
 	}
 	return verdictMark(v)
+}
+
+// thresholdMark returns the [Mark] of a threshold of r, given the doubts that concern it.
+func thresholdMark(r *result.Result, t *result.Threshold) string {
+	doubts := cmp.Or(r.Strategy(t.Strategy), new(result.Strategy)).SLO.Doubts
+	return Mark(t.Verdict, doubts.Where(func(d result.Doubt) bool { return result.Doubts{d}.Concern(t.Expr) }))
 }
 
 // describeKnownDoubts describes the standing doubts about the later version of s, apart from those that are warnings.

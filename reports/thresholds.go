@@ -39,7 +39,7 @@ func thresholdTable(r *result.Result, header string, all []result.Threshold) tex
 	var rows [][]string
 	for _, t := range failuresFirst(all) {
 		row := []string{
-			verdictMark(t.Verdict), "", t.Expr, formatValue(t), text.UnitOf(t.Unit).Interval(t.Mean()), t.Reason,
+			thresholdMark(r, &t), "", t.Expr, formatValue(t), text.UnitOf(t.Unit).Interval(t.Mean()), t.Reason,
 		}
 		key := strings.Join(row, "\n")
 		if strategiesByRow[key] == nil {

@@ -114,6 +114,8 @@ func (m *Main) advise(ctx context.Context, file string, f *adviseFlags) error {
 	switch {
 	case a.Result.Strategies[0].SLO.Verdict == result.Inconclusive && a.Result.Lead() == nil:
 		m.warn("%s: the result is inconclusive. Increase the duration or the number of seeds", file)
+	case errors.Is(err, advice.ErrNoProblem) && a.Result.Strategies[0].SLO.IsInDoubt():
+		m.warn("%s: the SLO is met, but with a doubt. Settle that to find out whether a fix is needed", file)
 	case errors.Is(err, advice.ErrNoProblem) && len(a.Result.Scenario.Evidence.Stalls) > 0:
 		m.warn(
 			"%s: the SLO allows the measured stall. To find fixes for it, add a limit such as --slo 'max < 2ms'",
