@@ -32,7 +32,7 @@ type Searcher struct {
 	Lab *lab.Lab
 
 	scenario *scenario.Scenario
-	// refuted is the last run in which a doubt has hidden a miss, or nil. The later runs last long enough to show it.
+	// refuted is the last run in which a doubt has hidden a miss, or nil; see [Searcher.longEnough].
 	refuted *result.Check
 }
 
@@ -127,15 +127,14 @@ func (s *Searcher) Check(ctx context.Context, q Query) (result.Checks, error) {
 		}
 		return s.runAll(ctx, short)
 	}
-	trials := []lab.Trial{withHeadroom(normal, q.Headroom)}
-	if s.refuted != nil {
-		if longer, helps := trials[0].Lengthened(s.refuted); helps {
-			trials[0] = longer
-		}
+	first, err := s.longEnough(ctx, withHeadroom(normal, q.Headroom))
+	if err != nil {
+		return nil, err
 	}
 	if q.Fidelity == Normal {
-		return s.runSettled(ctx, trials[0])
+		return s.runSettled(ctx, first)
 	}
+	trials := []lab.Trial{first}
 	written, err := s.asWritten(q)
 	if err != nil {
 		return nil, err
@@ -178,6 +177,29 @@ func (s *Searcher) Check(ctx context.Context, q Query) (result.Checks, error) {
 		all = append(all, failure)
 	}
 	return all, err
+}
+
+// longEnough returns t with the duration that has shown a hidden miss, if t passes with the same doubt and that
+// duration refutes it too. Any other trial keeps its duration and its doubts, because a longer run can dilute a miss.
+func (s *Searcher) longEnough(ctx context.Context, t lab.Trial) (lab.Trial, error) {
+	if s.refuted == nil {
+		return t, nil
+	}
+	checks, err := s.runSettled(ctx, t) // The lab does not repeat these runs for the caller.
+	if err != nil {
+		return t, err
+	}
+	hasHiddenMiss := func(d result.Doubt) bool { return s.refuted.SLO.Gaps().Has(d.Kind) }
+	isSuspect := checks.Passed() && slices.ContainsFunc(checks[0].SLO.Testable(result.TimeRoot), hasHiddenMiss)
+	longer, helps := t.Lengthened(s.refuted)
+	if !isSuspect || !helps {
+		return t, nil
+	}
+	checks, err = s.runSettled(ctx, longer)
+	if err != nil || checks.Passed() {
+		return t, err
+	}
+	return longer, nil
 }
 
 // testDoubts returns c, the outcome of t, with its doubts settled as far as the budget allows. If one of them hides a

@@ -51,6 +51,32 @@ func TestEstimateAgreesWithPlainRuns(t *testing.T) {
 	}
 }
 
+func TestHiddenMissOnlyRefutesLaterChecks(t *testing.T) {
+	s := newSearcher(`
+slo = ["p90{workload: w} < 50ms"]
+origin = { query_time = "20ms", concurrency = 4, ttl = "1h" }
+workload.w = { kind = "keys", keys = "k:%d", count = 1000, rate = "500/s", mix = { get = 1 } }
+workload.job = { kind = "burst", keys = "k:%d", count = 1000, size = 1000, every = "24h", command = "setex" }
+[strategy]
+late.workload.job.ttl = "100s"
+early.workload.job.ttl = "3s"
+`)
+	for _, q := range []Query{
+		{Strategy: "late", Fidelity: Confirmed},
+		{Strategy: "late", Fidelity: Normal, Load: 1.1},    // Only a longer run shows its miss.
+		{Strategy: "early", Fidelity: Normal, Load: 0.8},   // A longer run would dilute its miss.
+		{Strategy: "late", Fidelity: Confirmed, Load: 0.8}, // Only a period of the longer run misses.
+	} {
+		checks, err := s.Check(t.Context(), q)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if checks.Passed() {
+			t.Errorf("%+v passes, want a miss", q)
+		}
+	}
+}
+
 // randomScenario returns a cluster that is limited by a hot key, CPU, bandwidth or latency.
 func randomScenario(r *rand.Rand) string {
 	pick := func(choices ...string) string { return choices[r.IntN(len(choices))] }
