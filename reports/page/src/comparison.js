@@ -10,6 +10,12 @@ import { capitalize, truncate } from "./util.js";
 // Labels for the verdict on a strategy's SLO.
 const VERDICT_LABELS = { pass: "✓ meets", fail: "✗ misses", inconclusive: "? inconclusive" };
 
+/** Returns the label for the verdict that is shown for a run. A doubt that marks a pass adds a question mark. */
+function verdictLabel(verdict, run) {
+  const isMarked = run.strategy.slo.doubts?.some((doubt) => doubt.effect === "marks");
+  return verdict === "pass" && isMarked ? "✓? in doubt" : VERDICT_LABELS[verdict];
+}
+
 // The metrics that a sweep offers after those of the report's charts.
 const SWEEP_METRICS = [
   {
@@ -44,7 +50,7 @@ export function drawComparisons({ charts, load, provenance }, runs, onSelect) {
   for (const [i, panel] of panels.entries()) {
     const rows = charts[i].rows.map((row) => {
       const run = runs.find(({ name }) => name === row.name);
-      const name = `${VERDICT_LABELS[row.verdict][0]} ${row.name}`;
+      const name = `${verdictLabel(row.verdict, run).split(" ")[0]} ${row.name}`;
       return { ...row, name, color: run.color, onClick: () => onSelect(run) };
     });
     drawRowChart(panel, { ...charts[i], rows });
@@ -144,7 +150,7 @@ export function drawStrategyTable(container, table, runs, selected, onSelect) {
         ),
         el("div", { class: "phone-trade-offs" }, cells[tradeOffs]),
       ),
-      el("td", { class: `outcome ${verdict}` }, VERDICT_LABELS[verdict]),
+      el("td", { class: `outcome ${verdict}` }, verdictLabel(verdict, run)),
       cells.map((cell, column) => el("td", { class: columnClass(headings[column], column) }, cell)),
     );
   });

@@ -28,6 +28,7 @@ const PAGES = {
   export: ["run", "reports/testdata/export-delays-checkout.toml", "--static"],
   rate: ["run", "reports/page/test/throughput.toml", "--static"],
   views: ["run", "reports/page/test/views.toml", "--static"],
+  doubt: ["run", "internal/run/doubt/testdata/crossslot.toml", "--static"],
   saved: ["report", path.join(directory, "saved.json")],
   capacity: ["capacity", "reports/page/test/throughput.toml"],
 };
@@ -1165,4 +1166,9 @@ test("a lesson links to its full report and back", async () => {
   assert.match(page.url(), /#report=stale&strategy=any-replica/);
   await page.click("#report-banner a");
   await page.locator("[data-lesson=stale] figure svg").first().waitFor();
+});
+
+test("a pass in doubt is marked in the table", async () => {
+  const page = await open("doubt");
+  assert.match((await page.locator("td.outcome").allTextContents()).join(), /✓\? in doubt/);
 });
