@@ -99,14 +99,16 @@ func checkFiles(t *testing.T, dir string, ask func(t *testing.T, text string) an
 // checkMarks checks that the table of a report has the strategies of r, and marks each row with its verdict.
 func checkMarks(t *testing.T, r *result.Result, report string) {
 	t.Helper()
-	verdicts := map[string]result.Verdict{"✓": result.Pass, "✗": result.Fail, "?": result.Inconclusive}
+	marks := map[result.Verdict]string{result.Pass: "✓", result.Fail: "✗", result.Inconclusive: "?"}
 	for _, s := range r.Ordered() {
-		want := s.SLO.Verdict
+		want := marks[s.SLO.Verdict]
 		if s.IsRefuted() {
-			want = result.Fail
+			want = "✗"
+		} else if s.SLO.IsInDoubt() {
+			want = "✓?"
 		}
-		row := regexp.MustCompile(`(?m)^([✓✗?]) +` + s.Name + `( |$)`).FindStringSubmatch(report)
-		if row == nil && len(r.Strategies) > 1 || row != nil && verdicts[row[1]] != want {
+		row := regexp.MustCompile(`(?m)^([✓✗?]+) +` + s.Name + `( |$)`).FindStringSubmatch(report)
+		if row == nil && len(r.Strategies) > 1 || row != nil && row[1] != want {
 			t.Errorf("the row of %s starts with %q, but its verdict is %s", s.Name, row, want)
 		}
 	}
