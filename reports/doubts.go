@@ -80,9 +80,9 @@ func withVoids(statement string, doubts result.Doubts) string {
 
 // standingDoubts returns the doubts that bear on a verdict without being the reason for it.
 func standingDoubts(slo *result.SLO) result.Doubts {
+	suggested := slo.Needs().DurationS // by an inconclusive verdict
 	return slo.Doubts.Where(func(d result.Doubt) bool {
-		// The longer run that an inconclusive verdict asks for will have doubts about time of its own.
-		isCovered := d.Effect == result.Voids || d.Root == result.TimeRoot && slo.Needs().DurationS > 0
+		isCovered := d.Effect == result.Voids || d.Needs.DurationS > 0 && d.Needs.DurationS <= suggested
 		return !d.IsMoot && (slo.Verdict == result.Fail || !isCovered)
 	})
 }
@@ -139,6 +139,21 @@ func doubtClause(slo *result.SLO) string {
 	return ", with a doubt about " + text.List(titles)
 }
 
+// describePassesInDoubt says in a clause which strategies of r pass with a doubt. It returns "" if none does.
+func describePassesInDoubt(r *result.Result) string {
+	var names []string
+	var doubts result.Doubts
+	for _, s := range r.Ordered() {
+		if s.SLO.IsInDoubt() {
+			names, doubts = append(names, s.Name), doubts.Plus(s.SLO.Doubts.With(result.Marks))
+		}
+	}
+	if names == nil {
+		return ""
+	}
+	return "the SLO is met by " + text.FirstFew(names) + doubtClause(&result.SLO{Verdict: result.Pass, Doubts: doubts})
+}
+
 // Mark returns the symbol for a verdict in a table. A tick is followed by a question mark if a doubt marks it.
 func Mark(v result.Verdict, doubts result.Doubts) string {
 	if v == result.Pass && doubts.With(result.Marks) != nil {
@@ -147,12 +162,22 @@ func Mark(v result.Verdict, doubts result.Doubts) string {
 	return verdictMark(v)
 }
 
+// thresholdMark returns the [Mark] of a threshold of r, given the doubts that concern it.
+func thresholdMark(r *result.Result, t *result.Threshold) string {
+	doubts := cmp.Or(r.Strategy(t.Strategy), new(result.Strategy)).SLO.Doubts
+	return Mark(t.Verdict, doubts.Where(func(d result.Doubt) bool { return result.Doubts{d}.Concern(t.Expr) }))
+}
+
 // describeKnownDoubts describes the standing doubts about the later version of s, apart from those that are warnings.
 func describeKnownDoubts(s *result.StrategyChanges) []string {
-	if s.After == nil {
-		return nil
-	}
-	return DescribeDoubts(standingDoubts(&s.After.SLO).Where(func(d result.Doubt) bool {
+	return DescribeDoubts(standingDoubts(&laterVersion(s).SLO).Where(func(d result.Doubt) bool {
 		return !slices.Contains(s.Warnings, result.ChangeWarning{Kind: result.DoubtAdded, Subject: string(d.Kind)})
 	}))
+}
+
+// laterVersion returns a copy of the later version of s that also has the doubts about its failure tests.
+func laterVersion(s *result.StrategyChanges) *result.Strategy {
+	later := *cmp.Or(s.After, new(result.Strategy))
+	later.SLO.Doubts = s.Doubts
+	return &later
 }
