@@ -144,6 +144,8 @@ type keyTraffic struct {
 	adds, elements          float64 // commands that add elements, and the elements that they add
 	resets                  float64 // commands that delete or replace a value
 	removes                 bool    // elements
+	popped                  float64 // elements that commands such as RPOP remove, if there are enough
+	clears                  bool    // other commands or consumers remove elements too
 	setsTTL                 bool
 	timed, keySeconds       float64 // commands that set a TTL, and the sum of their TTLs
 	bytes                   float64 // sum of the sizes of the keys that creates counts
@@ -191,7 +193,11 @@ func (t *keyTraffic) add(w *Workload, c callRate, size float64) {
 		t.elements += float64(c.rate * float64(count))
 	}
 	t.setsTTL = t.setsTTL || setsTTL
-	t.removes = t.removes || c.Shrinks() || c.Deletes() || w.Consumers > 0 && w.Type != "stream"
+	if c.Removes() {
+		t.popped += float64(c.rate * float64(count))
+	}
+	t.clears = t.clears || c.Shrinks() && !c.Removes() || c.Deletes() || w.Consumers > 0 && w.Type != "stream"
+	t.removes = t.removes || t.clears || c.Removes()
 }
 
 // trafficOf totals the commands of workloads that share their keys.
@@ -308,19 +314,28 @@ func (s *Settings) bytesAfter(w Workload, n int) float64 {
 // addedBytes returns [cluster.KeySet.AddedBytes] for the collections of group.
 func (s *Settings) addedBytes(group []user) float64 {
 	const many = 3000 // elements, which dwarf the overhead of the key and leave a hash table typically full
-	var commands, bytes float64
-	for _, w := range group {
-		t := s.trafficOf(w)
-		if t.removes || t.adds > 0 && w.IsClosedLoop() {
-			return 0
-		}
-		commands += t.adds
-		bytes += t.elements * s.bytesAfter(*w.Workload, many) / many
-	}
-	if commands == 0 {
+	all := s.trafficOf(group...)
+	if all.clears || all.elements <= all.popped {
 		return 0
 	}
-	return bytes / commands
+	var bytes float64
+	for _, w := range group {
+		t := s.trafficOf(w)
+		// The difference between two rates is far off unless both are exact.
+		isOffset := all.removes && (t.adds > 0 || t.removes)
+		if t.adds > 0 && w.IsClosedLoop() || isOffset && !s.statesConstantRate(w.Workload) {
+			return 0
+		}
+		bytes += t.elements * s.bytesAfter(*w.Workload, many) / many
+	}
+	return bytes / all.adds * (1 - all.popped/all.elements)
+}
+
+// statesConstantRate reports whether w has one rate at all times, which does not come from a recording.
+func (s *Settings) statesConstantRate(w *Workload) bool {
+	isRecorded := w.Recording != nil || s.ApplicationOf(w.Name) != nil
+	varies := w.IsClosedLoop() || len(w.Steps) > 0 || w.Ramp != nil || w.InitialRate() != s.PeakRate(w)
+	return !isRecorded && !varies
 }
 
 // effectOfTTLs returns the factor by which the strategy's TTLs change the keys that the writes of group keep alive.

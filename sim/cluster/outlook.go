@@ -25,8 +25,8 @@ type KeySet struct {
 	IsChannels bool    // they are names to which workloads only publish
 	Grows      bool    // their values grow, and go on doing so after the run
 	MaxBytes   float64 // mean size at which its collections stop growing, or 0
-	// AddedBytes is the mean growth from a command that adds elements. It is 0 unless the rate of those commands is
-	// known and none removes elements.
+	// AddedBytes is the mean growth from a command that adds elements, less its share of what others remove. It is 0
+	// unless both rates are known.
 	AddedBytes float64
 }
 
