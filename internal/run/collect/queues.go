@@ -28,13 +28,27 @@ type queueStats []consumerStats
 func newQueueStats(cl *cluster.Cluster, workloads []Workload, workloadOf []int) (all queueStats) {
 	for i := range cl.Config.Workloads {
 		if w := &cl.Config.Workloads[i]; w.Queue != nil {
+			spec := workloads[workloadOf[i]].Spec
+			batch := max(1, spec.CountOf(w.Queue.Protocol.Command(queue.Wait)))
+			perJob := w.ThinkTime.Mean() + fetchTime(w.Queue.Protocol, cl.Recorders[i])/time.Duration(batch)
 			all = append(all, consumerStats{workload: w.Name, group: w.Queue, backlog: cl.Queues.BacklogOf(w.Queue),
 				recorder: cl.Recorders[i], busy: cl.Client.ConsumerUtilization(w.Number),
-				offered:  workloads[workloadOf[i]].Spec.FinalRate(),
-				capacity: float64(w.Queue.Consumers) / w.ThinkTime.Mean().Seconds()})
+				offered:  spec.FinalRate(),
+				capacity: float64(w.Queue.Consumers) / perJob.Seconds()})
 		}
 	}
 	return all
+}
+
+// fetchTime returns the time that a consumer spends on requests between two batches of jobs, if jobs are waiting. It
+// uses the faster requests of the run, because a slowdown may not last.
+func fetchTime(p *queue.Protocol, requests *clientstats.Recorder) time.Duration {
+	const fast = 0.1
+	roundTrip := requests.Latency.Quantile(fast)
+	if p.Has(queue.Finish) && !p.TakesJob(queue.Finish) {
+		return 2 * roundTrip
+	}
+	return roundTrip
 }
 
 // of returns the consumers of the named workload, or all consumers if name is empty.
