@@ -328,20 +328,35 @@ func (r *Run) HasUnwrittenKeys() bool {
 }
 
 // GrowingCollection returns the longest collection and its final number of elements. It reports whether
-// collections other than job queues grow without bound, and by more than they would by chance.
+// collections other than job queues are still growing, and by more than they would by chance.
 func (r *Run) GrowingCollection() (key wire.Key, elements uint32, grows bool) {
 	if !r.collectionsGrow() || r.queues.growingJobs(r.cl) > 0 {
 		return 0, 0, false
 	}
 	n := r.cl.ListElements
 	key, elements = r.cl.Nodes[0].DB().LongestList()
-	capped := slices.ContainsFunc(r.clients.workloads, func(w Workload) bool {
-		return w.Spec.MaxLength > 0 && w.IDs.Has(key)
-	})
+	limit := r.TrimmedLength(key)
+	capped := limit > 0 && elements >= limit
 	// Each write is a step. Many keys that each get their first few elements pass that test together, so the longest
 	// must also pass it alone.
 	return key, elements, !capped && exceedsChance(float64(elements), float64(elements)) &&
 		exceedsChance(float64(n[len(n)-1]-slices.Min(n)), float64(r.collectionWrites()))
+}
+
+// TrimmedLength returns the length to which steady traffic trims the collection at key, or 0 if none does.
+func (r *Run) TrimmedLength(key wire.Key) (length uint32) {
+	for _, w := range r.clients.workloads {
+		if !w.IDs.Has(key) {
+			continue
+		}
+		length = max(length, uint32(w.Spec.MaxLength))
+		for _, c := range w.Spec.Sent() {
+			if c.Trims() && !c.Adds() && w.Spec.FinalRate() > 0 {
+				length = max(length, c.Count(w.Spec.CountOf(c)))
+			}
+		}
+	}
+	return length
 }
 
 // usesKeySet reports whether f is true of a set of the keys of w.

@@ -284,7 +284,7 @@ func detectEvictedData(p *pass) {
 
 func detectGrowingCollection(p *pass) {
 	key, elements, grows := p.GrowingCollection()
-	if !grows {
+	if !grows || p.TrimmedLength(key) > 0 {
 		return
 	}
 	severity, why := result.Degraded, "lists keep growing because producers outpace consumers"
