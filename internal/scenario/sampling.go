@@ -282,6 +282,19 @@ func (s *Settings) missingWhenSettled(group []user) float64 {
 	return 1 - alive/float64(group[0].usage.Keys)
 }
 
+// IgnoresSample reports whether the requests for the keys of w do the same work in a sample as with all keys. That is
+// so if they only overwrite values, without filling a node that then evicts.
+func (s *Settings) IgnoresSample(w *Workload) bool {
+	needsKeys := func(u user) bool {
+		return u.MaySend(func(c wire.Command) bool { return !c.Overwrites() || c.ReturnsValues() }) ||
+			s.dependsOnSingleKeys(u)
+	}
+	return w.Distortion < DistortsLoad && !slices.ContainsFunc(s.KeyRanges(), func(r KeyRange) bool {
+		isUsed := slices.ContainsFunc(r.group, func(u user) bool { return u.Name == w.Name })
+		return isUsed && (slices.ContainsFunc(r.group, needsKeys) || s.mayEvict(r.group) && s.evictsUnevenly())
+	})
+}
+
 // LacksKeysFor reports whether the value of q means nothing, because it needs more keys than fit in a run.
 func (s *Settings) LacksKeysFor(q result.Quantity) bool {
 	info := q.Metric.Info()

@@ -23,6 +23,9 @@ func distortingSamples(e *Evidence, l *Limit) (all []Finding) {
 	for _, name := range s.Distorted(scenario.DistortsHits) {
 		f := Finding{Subject: workloadRef(name)}
 		if !isTooLight && !s.LacksKeysFor(l.Quantity) {
+			if s.IgnoresSample(s.Workload(name)) {
+				continue
+			}
 			f.Effect = result.Marks
 		}
 		all = append(all, f)
