@@ -20,7 +20,7 @@ import (
 type Resync struct {
 	Name string
 	IsUp bool
-	// LengthS is the time that it takes to write, send and load a snapshot, one after another.
+	// LengthS is the time that it takes to write, send and load a snapshot, one after another, and to catch up.
 	LengthS float64
 	// MayOverflow reports whether the writes in that time exceed a limit of the replica's output buffer.
 	MayOverflow bool
@@ -32,6 +32,7 @@ type Resync struct {
 
 // Resyncs returns the replicas that are still resynchronizing when the run ends.
 func (r *Run) Resyncs() (all []Resync) {
+	const spare = 1.25 // The replica must also catch up with the writes since its snapshot.
 	c := &r.cl.Config.Node
 	for i, n := range r.cl.Nodes {
 		primary := r.cl.RunningPrimaryOf(n)
@@ -46,7 +47,7 @@ func (r *Run) Resyncs() (all []Resync) {
 		}
 		for _, rate := range []int64{c.SnapshotRate, r.cl.Config.Network.NodeBandwidth, c.LoadRate} {
 			if rate > 0 {
-				sync.LengthS += float64(primary.SnapshotBytes()) / float64(rate)
+				sync.LengthS += spare * float64(primary.SnapshotBytes()) / float64(rate)
 			}
 		}
 		written := float64(primary.Offset()) / seconds(r.cl.Span.To)

@@ -89,18 +89,17 @@ func drainingCredit(e *Evidence, l *Limit) []Finding {
 }
 
 func resyncs(e *Evidence, l *Limit) (all []Finding) {
-	const spare = 1.25 // The replica must also catch up with the writes since its snapshot.
 	q := l.Quantity
+	countsErrors := l.IsUpperBound() && (q.Metric == metric.ErrorsRate || q.Metric == metric.ErrorsCount)
 	for _, sync := range e.Run.Resyncs() {
 		f := Finding{Subject: nodeRef(sync.Name), Effect: result.Marks}
-		f.UntilS = observed(e.end() + float64(spare*sync.LengthS))
+		f.UntilS = observed(e.end() + sync.LengthS)
 		switch {
 		case q.Metric == metric.FullResyncs || q.Metric == metric.PartialResyncs:
 			f.Effect, f.Detail = result.Voids, "start over"
 		case needsToKeepUp(l.Condition) && sync.MayOverflow:
 			f.Detail = "overflow the output buffer and start over forever"
-			f.Remedy = "to judge that, limit full_resyncs"
-		case l.Caps(metric.RecoveryTime, metric.ErrorsRate) && sync.IsUp && e.Settings.CoversReplicaReads(q):
+		case (countsErrors || l.Caps(metric.RecoveryTime)) && sync.IsUp && e.Settings.CoversReplicaReads(q):
 			f.Detail = "make reads fail while the snapshot loads"
 		case q.IsLatency() && l.IsExceededBy(1e6*sync.FillsLinkS):
 			f.Detail = "fill the primary's network link"
