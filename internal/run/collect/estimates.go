@@ -103,6 +103,11 @@ func (r *Run) Turnover() (name string, at float64) {
 	return name, at
 }
 
+// FirstFull returns when the first node reaches maxmemory, in seconds since the start of the run, or +Inf.
+func (r *Run) FirstFull() float64 {
+	return slices.Min(r.nodes.each(func(i int) float64 { return r.projections[i].fullAt }))
+}
+
 // AgingReplicas returns the replicas that serve reads although they have applied no writes for a second or more when
 // the run ends.
 func (r *Run) AgingReplicas() (names []string) {

@@ -334,7 +334,7 @@ var rules = []Rule{
 	{
 		Kind: "eviction", Root: result.TimeRoot, Effect: result.Marks, Title: "later evictions",
 		When:    "A cache overflows, but new keys have not yet displaced the old ones.",
-		message: "{subjects} fills up too late for the run to show how far evictions lower the hit ratio",
+		message: "the run ends before evictions on {subjects} have had their full effect on the hit ratio",
 		Limits:  anyLimit, reads: eachRun, detect: laterEviction,
 	},
 	{

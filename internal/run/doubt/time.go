@@ -169,7 +169,7 @@ func laterEviction(e *Evidence, l *Limit) []Finding {
 	name, at := e.Run.Turnover()
 	until := observed(min(at, metric.Horizon.Seconds()))
 	return findIf(e.Settings.CanEvict() && at > e.end() && e.feelsMisses(l),
-		Finding{Subject: nodeRef(name), UntilS: until})
+		Finding{Subject: nodeRef(name), UntilS: until, FirstS: min(until, 2*max(e.Run.FirstFull(), e.end()))})
 }
 
 func expiringPrefill(e *Evidence, l *Limit) []Finding {

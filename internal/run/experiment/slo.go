@@ -50,7 +50,9 @@ func (e *experiment) judgeSLO(i int, s, baseline *result.Strategy, paired [][]*s
 		slo.Distance = min(slo.Distance*ranking.Excess(s, &slo.Thresholds[j]), math.MaxFloat32) // JSON has no infinity.
 	}
 	for j := range slo.Doubts {
-		slo.Doubts[j].Needs = e.needs(&slo.Doubts[j], &st.Settings)
+		d := &slo.Doubts[j]
+		d.Needs = e.needs(d, &st.Settings)
+		e.shorten(d, evidence)
 	}
 	return slo
 }
@@ -76,6 +78,23 @@ func (e *experiment) needs(d *result.Doubt, s *scenario.Settings) result.Extent 
 		return result.Extent{}
 	}
 	return e.extent(duration, 0)
+}
+
+// shorten makes d ask for a much shorter run that may already show the harm, if the whole one is costly. That run
+// can only refute a pass, so d loses its end, and is then tested with ever longer runs.
+func (e *experiment) shorten(d *result.Doubt, evidence *doubt.Evidence) {
+	first := *d
+	first.UntilS = 0
+	for _, f := range evidence.Findings {
+		if f.Kind == d.Kind && slices.Contains(d.Limits, f.Limit) {
+			first.UntilS = max(first.UntilS, f.FirstS)
+		}
+	}
+	whole := *evidence.Settings
+	whole.Duration = whole.DurationUntil(d.UntilS)
+	if first.UntilS > 0 && 2*first.UntilS < d.UntilS && whole.Work() > leastWork {
+		d.UntilS, d.Needs = 0, e.needs(&first, evidence.Settings)
+	}
 }
 
 // extent prices the experiment with a longer duration or with more seeds. The other argument is 0.
