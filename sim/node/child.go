@@ -75,6 +75,18 @@ func (n *Node) MedianForkTime() time.Duration {
 	return n.child.forkTime(n.db.snapshotBytes(), math.MaxUint64/2)
 }
 
+// NextSave returns when the save rule next calls for a snapshot, in seconds since the start of the run, if the writes
+// go on at their rate so far. It returns +Inf if the rule never does.
+func (n *Node) NextSave(now sim.Time) float64 {
+	next, last := math.Inf(1), n.disk.lastSave.Sub(0).Seconds()
+	since := max(0, last)
+	perChange := (now.Sub(0).Seconds() - since) / float64(n.db.dirty-n.disk.savedDirty)
+	for _, p := range n.env.savePoints {
+		next = min(next, max(last+p.Age.Seconds(), since+float64(perChange*float64(p.Changes))))
+	}
+	return next
+}
+
 // fork blocks the main thread while the kernel copies the page tables of a data set of
 // the given size.
 func (c *childProcess) fork(at sim.Time, bytes int64) sim.Time {

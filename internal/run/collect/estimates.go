@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"hotslot/internal/metric"
 	"hotslot/result"
 	"hotslot/sim/cluster"
 	"hotslot/sim/keyspace"
@@ -75,14 +76,25 @@ func (r *Run) timeOfFullLink(primary *node.Node) float64 {
 	return syncs * float64(primary.SnapshotBytes()) / bandwidth
 }
 
-// PendingFork returns the longest time that a fork would take on a node that gets writes and has not forked.
-func (r *Run) PendingFork() (longest time.Duration) {
+// A Snapshot is the first one of a node, which the save rule calls for after the run.
+type Snapshot struct {
+	AtS   float64 // since the start of the run
+	Fork  time.Duration
+	Share float64 // of all commands with keys, those that the node serves
+}
+
+// PendingSnapshots returns the snapshots within [metric.Horizon] of the nodes that get writes and have not forked.
+func (r *Run) PendingSnapshots() (all []Snapshot) {
+	served := r.nodes.each(func(i int) float64 {
+		return float64(r.nodes.keyedCommands(i, true) + r.nodes.keyedCommands(i, false))
+	})
 	for i, n := range r.cl.Nodes {
-		if r.nodes.keyedCommands(i, true) > 0 {
-			longest = max(longest, r.pendingFork(n))
+		at := max(n.NextSave(r.cl.Span.To), seconds(r.cl.Span.To))
+		if at < metric.Horizon.Seconds() && n.Up() && r.nodes.keyedCommands(i, true) > 0 && r.pendingFork(n) > 0 {
+			all = append(all, Snapshot{AtS: at, Fork: r.pendingFork(n), Share: served[i] / sum(served)})
 		}
 	}
-	return longest
+	return all
 }
 
 func (r *Run) pendingFork(n *node.Node) time.Duration {

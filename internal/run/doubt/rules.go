@@ -346,8 +346,8 @@ var rules = []Rule{
 	},
 	{
 		Kind: "snapshot", Root: result.TimeRoot, Effect: result.Marks, Title: "the fork for a snapshot",
-		When:    "The run is shorter than the `save` rule, whose forks would exceed a limit.",
-		message: "the run ends before a snapshot, whose fork blocks a node for longer than a limit on latency",
+		When:    "A node has yet to fork for the `save` rule, which would exceed a limit in that period.",
+		message: "the run ends before a snapshot, whose fork blocks a node for about {details}",
 		Limits:  latency, reads: eachRun, detect: laterSnapshot,
 	},
 	{

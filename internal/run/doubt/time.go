@@ -18,11 +18,11 @@ import (
 // end returns the length of a run in seconds, including its warm-up.
 func (e *Evidence) end() float64 { return (e.Settings.Warmup + e.Settings.Duration).Seconds() }
 
+// usualPeriod is the default duration of a run, in seconds.
+const usualPeriod = 10
+
 // observed returns how long a run must be to show harm that begins at the given time. Both are in seconds.
-func observed(begins float64) float64 {
-	const period = 10 // as in a run of the default duration
-	return begins + period
-}
+func observed(begins float64) float64 { return begins + usualPeriod }
 
 // needsToKeepUp reports whether c rules out an overload.
 func needsToKeepUp(c result.Condition) bool { return c.Caps(metric.Overloaded) && c.IsExceededBy(1) }
@@ -191,8 +191,21 @@ func (l *Limit) showsStall(stall time.Duration, period float64) bool {
 
 func laterSnapshot(e *Evidence, l *Limit) []Finding {
 	interval := e.Settings.Node.SaveInterval().Seconds()
-	isPending := interval > e.Settings.Duration.Seconds() && l.showsStall(e.Run.PendingFork(), interval)
-	return findIf(isPending, Finding{UntilS: observed(e.Settings.Warmup.Seconds() + interval)})
+	// A longer run is judged by its periods, so it must not lose the doubt by diluting the fork.
+	period := min(usualPeriod, e.Settings.Duration.Seconds())
+	var f Finding
+	var longest time.Duration
+	for _, s := range e.Run.PendingSnapshots() {
+		if !l.Quantity.IsOverall() { // The node may serve all of the selected operations.
+			s.Share = 1
+		}
+		if until := observed(s.AtS); l.showsStall(s.Fork, min(interval, period/s.Share)) {
+			f.FirstS, f.UntilS = min(cmp.Or(f.FirstS, until), until), max(f.UntilS, until)
+			longest = max(longest, s.Fork)
+		}
+	}
+	f.Detail = text.Micros.Short(float64(longest.Microseconds()))
+	return findIf(longest > 0, f)
 }
 
 func growingReads(e *Evidence, l *Limit) []Finding {
