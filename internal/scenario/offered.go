@@ -161,6 +161,36 @@ func (s *Settings) ExpiredBy() time.Duration {
 	return time.Duration(sim.Time(o.FillTime).Add(o.TTL.Mean()).Add(effect))
 }
 
+// LastExpiry is like [Settings.ExpiredBy] for nearly all of the keys, in seconds.
+func (s *Settings) LastExpiry() float64 {
+	o := &s.Origin
+	longest := float64(o.TTL.At(math.MaxUint64/100*99).Seconds() * (1 + o.Jitter))
+	return s.ExpiredBy().Seconds() + max(0, longest-o.TTL.Mean().Seconds())
+}
+
+// ExpirySpread returns the seconds over which varying TTLs spread the expiry of the keys that origin.fill_time writes,
+// as if they expired evenly at their peak rate. It returns 0 if that is under 10% of the TTL.
+func (s *Settings) ExpirySpread() float64 {
+	o := &s.Origin
+	ttl, quarter := o.TTL.Mean().Seconds(), o.TTL.Median()-o.TTL.At(math.MaxUint64/4)
+	spread := max(2*o.Jitter*ttl, 4*quarter.Seconds())
+	if spread < ttl/10 {
+		return 0
+	}
+	return spread
+}
+
+// ReloadTime returns the seconds that the origin needs to load every key once, at its full concurrency.
+func (s *Settings) ReloadTime() float64 {
+	var keys float64
+	for _, r := range s.KeyRanges() {
+		if s.isLoadedFromOrigin(r.Contents) {
+			keys += float64(r.group[0].usage.Keys)
+		}
+	}
+	return keys * s.Origin.QueryTime.Mean().Seconds() / float64(s.Origin.Concurrency)
+}
+
 // QueueFillTime returns about how long the job queue of w takes to reach its usual length, up to an hour. It is the
 // relaxation time of an M/M/c queue (Morse, 1955), or 0 if w has no consumers or they are less than 80% busy.
 func (w *Workload) QueueFillTime() time.Duration {
