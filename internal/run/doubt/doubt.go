@@ -88,7 +88,7 @@ type Finding struct {
 	Remedy  string             `json:"remedy,omitzero"` // replaces that of the rule
 	UntilS  float64            `json:"until_s,omitzero"`
 	Harm    result.Harm        `json:"harm,omitzero"`
-	// FirstS is a time before UntilS by which the harm may already show. A run of that length must have the finding too.
+	// FirstS is a time before UntilS by which the harm may already show. Such a run must have the finding too.
 	FirstS float64 `json:"first_s,omitzero"`
 }
 
