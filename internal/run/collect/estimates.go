@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"hotslot/internal/metric"
 	"hotslot/result"
 	"hotslot/sim/cluster"
 	"hotslot/sim/keyspace"
@@ -20,7 +21,7 @@ import (
 type Resync struct {
 	Name string
 	IsUp bool
-	// LengthS is the time that it takes to write, send and load a snapshot, one after another.
+	// LengthS is the time that it takes to write, send and load a snapshot, one after another, and to catch up.
 	LengthS float64
 	// MayOverflow reports whether the writes in that time exceed a limit of the replica's output buffer.
 	MayOverflow bool
@@ -32,6 +33,7 @@ type Resync struct {
 
 // Resyncs returns the replicas that are still resynchronizing when the run ends.
 func (r *Run) Resyncs() (all []Resync) {
+	const spare = 1.25 // The replica must also catch up with the writes since its snapshot.
 	c := &r.cl.Config.Node
 	for i, n := range r.cl.Nodes {
 		primary := r.cl.RunningPrimaryOf(n)
@@ -46,7 +48,7 @@ func (r *Run) Resyncs() (all []Resync) {
 		}
 		for _, rate := range []int64{c.SnapshotRate, r.cl.Config.Network.NodeBandwidth, c.LoadRate} {
 			if rate > 0 {
-				sync.LengthS += float64(primary.SnapshotBytes()) / float64(rate)
+				sync.LengthS += spare * float64(primary.SnapshotBytes()) / float64(rate)
 			}
 		}
 		written := float64(primary.Offset()) / seconds(r.cl.Span.To)
@@ -74,14 +76,25 @@ func (r *Run) timeOfFullLink(primary *node.Node) float64 {
 	return syncs * float64(primary.SnapshotBytes()) / bandwidth
 }
 
-// PendingFork returns the longest time that a fork would take on a node that gets writes and has not forked.
-func (r *Run) PendingFork() (longest time.Duration) {
+// A Snapshot is the first one of a node, which the save rule calls for after the run.
+type Snapshot struct {
+	AtS   float64 // since the start of the run
+	Fork  time.Duration
+	Share float64 // of all commands with keys, those that the node serves
+}
+
+// PendingSnapshots returns the snapshots within [metric.Horizon] of the nodes that get writes and have not forked.
+func (r *Run) PendingSnapshots() (all []Snapshot) {
+	served := r.nodes.each(func(i int) float64 {
+		return float64(r.nodes.keyedCommands(i, true) + r.nodes.keyedCommands(i, false))
+	})
 	for i, n := range r.cl.Nodes {
-		if r.nodes.keyedCommands(i, true) > 0 {
-			longest = max(longest, r.pendingFork(n))
+		at := max(n.NextSave(r.cl.Span.To), seconds(r.cl.Span.To))
+		if at < metric.Horizon.Seconds() && n.Up() && r.nodes.keyedCommands(i, true) > 0 && r.pendingFork(n) > 0 {
+			all = append(all, Snapshot{AtS: at, Fork: r.pendingFork(n), Share: served[i] / sum(served)})
 		}
 	}
-	return longest
+	return all
 }
 
 func (r *Run) pendingFork(n *node.Node) time.Duration {
@@ -100,6 +113,11 @@ func (r *Run) Turnover() (name string, at float64) {
 		}
 	}
 	return name, at
+}
+
+// FirstFull returns when the first node reaches maxmemory, in seconds since the start of the run, or +Inf.
+func (r *Run) FirstFull() float64 {
+	return slices.Min(r.nodes.each(func(i int) float64 { return r.projections[i].fullAt }))
 }
 
 // AgingReplicas returns the replicas that serve reads although they have applied no writes for a second or more when

@@ -313,9 +313,9 @@ var rules = []Rule{
 		Root:   result.TimeRoot,
 		Effect: result.Voids,
 		Title:  "keys that expire together",
-		When: "Keys expire together after the run. " +
+		When: "Keys expire together after the run, or with too little jitter for a limit. " +
 			"It only marks a pass if they are a job's, not `origin.fill_time`'s.",
-		message: "the keys of {subjects} expire together after the run ends, and their readers then miss",
+		message: "the keys of {subjects} expire {details} after the run ends, and their readers then miss",
 		Limits:  anyLimit,
 		detect:  laterExpiry,
 	},
@@ -334,7 +334,7 @@ var rules = []Rule{
 	{
 		Kind: "eviction", Root: result.TimeRoot, Effect: result.Marks, Title: "later evictions",
 		When:    "A cache overflows, but new keys have not yet displaced the old ones.",
-		message: "{subjects} fills up too late for the run to show how far evictions lower the hit ratio",
+		message: "the run ends before evictions on {subjects} have had their full effect on the hit ratio",
 		Limits:  anyLimit, reads: eachRun, detect: laterEviction,
 	},
 	{
@@ -346,8 +346,8 @@ var rules = []Rule{
 	},
 	{
 		Kind: "snapshot", Root: result.TimeRoot, Effect: result.Marks, Title: "the fork for a snapshot",
-		When:    "The run is shorter than the `save` rule, whose forks would exceed a limit.",
-		message: "the run ends before a snapshot, whose fork blocks a node for longer than a limit on latency",
+		When:    "A node has yet to fork for the `save` rule, which would exceed a limit in that period.",
+		message: "the run ends before a snapshot, whose fork blocks a node for about {details}",
 		Limits:  latency, reads: eachRun, detect: laterSnapshot,
 	},
 	{
