@@ -137,7 +137,8 @@ func probes(healthy Trial, loss result.Loss) (all []Trial, err error) {
 		}
 		t = t.AtLightLoad().withoutRareJobs()
 		t.Limits = nil // They are not compared, and some need additional runs.
-		all = append(all, t)
+		// The keys that are only counted still take their time to load and to resynchronize.
+		all = append(all, t.WithFewerKeys())
 	}
 	return all, nil
 }

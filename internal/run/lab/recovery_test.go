@@ -204,3 +204,22 @@ workload.w = { kind = "keys", keys = ["k"], rate = "50/s", mix = { get = 0.8, se
 		}
 	}
 }
+
+func TestProbesSimulateFewKeys(t *testing.T) {
+	healthy, err := Version{Scenario: parse(t, `cluster.replicas = 1
+workload.w = { kind = "keys", keys = "k:%d", count = 400_000, rate = "800/s" }`)}.healthy()
+	if err != nil {
+		t.Fatal(err)
+	}
+	all, err := probes(healthy, result.PrimaryLoss)
+	if err != nil {
+		t.Fatal(err)
+	}
+	s, err := all[0].load()
+	if err != nil {
+		t.Fatal(err)
+	}
+	if w := s.Strategies[0].Settings.Workloads[0]; w.StoredKeys() > 50_000 || w.AllKeys() != 400_000 {
+		t.Errorf("a probe simulates %d of %d keys", w.StoredKeys(), w.AllKeys())
+	}
+}
