@@ -7,7 +7,9 @@ import (
 	"time"
 
 	"hotslot/internal/scenario/schema"
+	"hotslot/sim/fault"
 	"hotslot/sim/queue"
+	"hotslot/sim/slots"
 	"hotslot/sim/wire"
 )
 
@@ -116,10 +118,10 @@ func (s *Settings) WorkRate(w *Workload) float64 {
 	return float64(s.PeakRate(w)*each) + float64(w.ReadRate*float64(w.Shards))
 }
 
-// Work returns the size of one run, in operations. A multi-key operation counts once for each key. Setting up keys
-// and running the cluster bus count as the operations that take as long to simulate.
+// Work returns the size of one run, in operations. A multi-key operation counts once for each key. Setting up keys,
+// migrating them and running the cluster bus count as the operations that take as long to simulate.
 func (s *Settings) Work() float64 {
-	const keysPerOperation, linksPerOperation = 20, 4
+	const keysPerOperation, linksPerOperation, perRestore = 20, 4, 0.7
 	nodes := float64(s.Cluster.MaxNodes())
 	rate, keys := float64(nodes*nodes/linksPerOperation), 0.0
 	for i := range s.Workloads {
@@ -130,11 +132,73 @@ func (s *Settings) Work() float64 {
 		}
 		keys += float64(w.StoredKeys())
 	}
-	return float64(rate*(s.Warmup+s.Duration).Seconds()) + keys/keysPerOperation
+	moved := s.migratedKeys()
+	return float64(rate*s.runTime().Seconds()) + (keys+moved.atomically)/keysPerOperation +
+		float64(perRestore*moved.oneByOne)
+}
+
+// migratedKeys holds the numbers of keys that the migrations of a run move, including those that are only counted.
+type migratedKeys struct {
+	oneByOne, atomically float64
+	simulated            float64 // the part of both that is simulated
+}
+
+// migratedKeys estimates the keys that move before the run ends, if the nodes are idle and the values are small.
+func (s *Settings) migratedKeys() (m migratedKeys) {
+	const (
+		tripsPerBatch = 3
+		perKey        = 12 * time.Microsecond
+		perAtomicKey  = 2 * time.Microsecond
+	)
+	if !slices.ContainsFunc(s.Events, fault.Event.MovesSlots) {
+		return m
+	}
+	all, simulated := s.Cluster.Extra().Keys(), 0.0
+	for _, r := range s.KeyRanges() {
+		all += float64(r.group[0].usage.Keys)
+		simulated += float64(r.group[0].usage.Simulated)
+	}
+	for _, e := range s.Events {
+		if !e.MovesSlots() {
+			continue
+		}
+		planned := all * s.movedShare(&e)
+		seconds := max(0, s.runTime()-time.Duration(e.When.At)).Seconds() * float64(max(1, e.Pace.Parallel))
+		if e.Tool.Atomic {
+			m.atomically += min(planned, seconds/perAtomicKey.Seconds())
+			continue
+		}
+		perBatch := tripsPerBatch*2*s.Network.Latency.Mean() + e.Pace.Pause.Mean()
+		each := perKey + perBatch/time.Duration(max(1, e.Tool.Batch))
+		m.oneByOne += min(planned, seconds/each.Seconds())
+	}
+	m.simulated = (m.oneByOne + m.atomically) * simulated / max(1, all)
+	return m
+}
+
+// movedShare estimates the share of the slots that migration e moves. Unless e says, that is one primary's share for
+// each node that it names.
+func (s *Settings) movedShare(e *fault.Event) float64 {
+	nodes, primaries := max(1, len(e.Nodes)), s.Cluster.Primaries
+	switch {
+	case e.Do == fault.DoClusterFix:
+		return 1.0 / slots.Count
+	case e.Do == fault.DoMoveSlots:
+		moved := 0
+		for _, r := range e.Ranges {
+			moved += r.Len()
+		}
+		return float64(moved) / slots.Count
+	case e.Selection.Count > 0:
+		return min(1, float64(nodes*e.Selection.Count)/slots.Count)
+	case e.Do == fault.DoScaleOut:
+		primaries += nodes
+	}
+	return min(1, float64(nodes)/float64(primaries))
 }
 
 // A memoryEstimate breaks down the simulator's memory use for one run, in bytes. The
-// per-item sizes were measured with the Go runtime.
+// per-item sizes were measured; see dev/performance.md.
 type memoryEstimate struct {
 	nodes  float64 // nodes, including each node's view of the others
 	conns  float64 // connections that are open from the start
@@ -142,7 +206,7 @@ type memoryEstimate struct {
 	queues float64 // operations and writes that queue up during the run
 	jobs   float64 // jobs that wait in job queues
 
-	keyTables float64 // what memory limits and TTLs can add to keys; not part of the sum
+	keyTables float64 // what memory limits, TTLs and migrations can add to keys; not part of the sum
 }
 
 func (m *memoryEstimate) sum() float64 { return m.nodes + m.conns + m.keys + m.queues + m.jobs }
@@ -154,6 +218,8 @@ func (s *Settings) estimateMemory() (m memoryEstimate) {
 		bytesPerMessage     = 140
 		bytesPerQueuedWrite = 20
 		bytesPerJob         = 8
+		bytesPerMovedKey    = 260 // its history, for the checker
+		bytesPerPosition    = 5   // of a key in the tables of a primary
 	)
 	nodes := float64(s.Cluster.numNodes())
 	m.nodes = float64(nodes * (32 << 10))
@@ -176,7 +242,12 @@ func (s *Settings) estimateMemory() (m memoryEstimate) {
 		if s.countsMemory() || slices.ContainsFunc(r.group, user.HasTTL) || s.Origin.Enabled() {
 			m.keyTables += float64(55 * keys)
 		}
+		if s.countsMemory() && slices.ContainsFunc(s.Events, fault.Event.MovesSlots) { // Any primary may get any key.
+			primaries := s.Cluster.Primaries + fault.NumAddedNodes(s.Events)
+			m.keyTables += float64(bytesPerPosition * float64(primaries) * keys)
+		}
 	}
+	m.keyTables += float64(bytesPerMovedKey * s.migratedKeys().simulated)
 	for i := range s.Workloads {
 		w := &s.Workloads[i]
 		m.keys += float64(w.subscriberBytes(s))

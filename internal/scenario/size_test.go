@@ -16,7 +16,9 @@ func TestMemoryLimit(t *testing.T) {
 			"client.connections: the simulation would need 91 GB of memory"},
 		{"client.processes=10000 client.connections=10000", ""},
 		{"workload.w.count=50000000", ""},
-		{"workload.w.count=50000000 workload.w.copies=8 event.e.at=1s event.e.do=rebalance", // needs every key
+		{"workload.w.count=50000000 workload.w.copies=8 event.e.at=1s event.e.do=rebalance", ""},
+		// No sample has all of these tags.
+		{"workload.w.count=50000000 workload.w.copies=8 workload.w.keys=%t:%d workload.w.tags=2000000",
 			"workload: the simulation would need 17 GB of memory"},
 	} {
 		const text = "[workload.w]\nkind = \"keys\"\nkeys = \"k:%d\"\ncount = 10\nrate = \"1k/s\"\n"
@@ -93,6 +95,37 @@ workload.items = { keys = "item:%%d", count = 1_000_000, %s }
 		notes := strings.Join(s.Notes(), "\n")
 		if got := s.EstimateCPU(); got.Hours() < 1 || got.Hours() > 2 || !strings.Contains(notes, "of CPU time") {
 			t.Errorf("%s: got %v and the notes %q, want a note of one to two hours", load, got, notes)
+		}
+	}
+}
+
+// The measurements are in dev/performance.md. They leave out the 80 MB that the process takes with few keys.
+func TestEstimatesOfMigrations(t *testing.T) {
+	const text = `duration = "6s"
+seeds = 1
+cluster = { primaries = 15, replicas = 1 }
+workload.w = { kind = "keys", keys = "item:%d", count = 100_000_000, rate = "1k/s" }
+event.grow = { at = "5s", do = "scale-out", node = ["added 0", "added 1", "added 2"] }
+`
+	const allKeys = `slo=["hit_rate>1%"] workload.w.count=3000000 `
+	for _, tt := range []struct {
+		set            string
+		bytes, seconds float64
+	}{
+		{"node.maxmemory=20GB", 176e6, 0},
+		{allKeys, 112e6, 0},
+		{allKeys + "node.maxmemory=20GB", 410e6, 0},
+		{allKeys + "cluster.primaries=3 duration=30s event.grow.batch_size=1000", 499e6, 4.7},
+	} {
+		s, err := Parse("f", []byte(text), Options{Set: strings.Fields(tt.set)})
+		if err != nil {
+			t.Fatal(err)
+		}
+		if got := float64(s.EstimatePeakMemory()); got < 0.8*tt.bytes || got > 1.5*tt.bytes {
+			t.Errorf("%s: the estimate is %.3g bytes, want about %.3g", tt.set, got, tt.bytes)
+		}
+		if got := s.EstimateCPU().Seconds(); tt.seconds > 0 && (got < tt.seconds/2 || got > 2*tt.seconds) {
+			t.Errorf("%s: the estimate is %.1f s, want about %.1f", tt.set, got, tt.seconds)
 		}
 	}
 }
