@@ -11,6 +11,7 @@ import (
 	"hotslot/sim"
 	"hotslot/sim/cache"
 	"hotslot/sim/cluster"
+	"hotslot/sim/keyspace"
 	"hotslot/sim/wire"
 	"hotslot/workloads"
 )
@@ -412,4 +413,9 @@ func (s *Settings) sharedKeyspace(group []user) result.Keyspace {
 		k.HitRatio, k.FillRatio = reader.usage.Bands().HitRatio((t.reads+t.creates)*ttl), 1
 	}
 	return k
+}
+
+// Extra describes cluster.extra_data.
+func (c *Cluster) Extra() keyspace.Extra {
+	return keyspace.Extra{Bytes: c.ExtraData, KeyBytes: c.ExtraKeySize}
 }

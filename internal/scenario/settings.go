@@ -65,7 +65,8 @@ type Cluster struct {
 
 	RestartAddress string `toml:"restart_address" default:"same" choices:"same, new" also:"ip, pod_ip" about:"whether a node that stops keeps its address, or goes silent and returns with a new one as a Kubernetes pod does"`
 
-	ExtraData int64 `toml:"extra_data" takes:"environment" unit:"bytes" about:"data on all primaries together in addition to the workloads' keys; every slot holds an equal part, which is never evicted"`
+	ExtraData    int64 `toml:"extra_data" takes:"environment" unit:"bytes" about:"data on all primaries together in addition to the workloads' keys; every slot holds an equal part, which is never evicted"`
+	ExtraKeySize int64 `toml:"extra_key_size" takes:"environment" unit:"bytes" range:"0 or 32B to 512MiB" about:"mean memory of one key in extra_data, with its value; it decides how many keys a migration moves and KEYS visits; 0 assumes 1100B"`
 
 	Placement []fault.PlacementOverride `toml:"placement" about:"assigns specific nodes to machines or zones, such as { \"primaries 0 to 2\" = \"zone 1\" }"`
 	gossip.Config

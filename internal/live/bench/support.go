@@ -39,7 +39,7 @@ var (
 	layoutSettings = strings.Fields(
 		"distribution machines cores placement sentinels quorum down_after failover_timeout parallel_syncs")
 	// dataSettings of the cluster table would change its slots or its keys.
-	dataSettings = strings.Fields("balance isolate extra_data")
+	dataSettings = strings.Fields("balance isolate extra_data extra_key_size")
 )
 
 // A shape is the kind of a deployment, and its number of nodes.

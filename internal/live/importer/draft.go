@@ -288,6 +288,10 @@ func (d *Draft) writeCluster(p *document) {
 	if d.extraData > 0 {
 		p.set("cluster.extra_data", d.extraData,
 			"INFO: memory of the fullest node that the workloads' keys do not account for, scaled to all slots")
+		if _, bytes := d.DataSize(); bytes > 0 {
+			p.set("cluster.extra_key_size", int64(min(max(bytes, minKeyBytes), maxValueBytes)),
+				"INFO: mean memory of a key")
+		}
 	}
 	d.writeSettings(p, "node")
 	if excess := d.residentExcess(); excess > 0 {

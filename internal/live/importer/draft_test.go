@@ -551,3 +551,16 @@ func TestSlowShortRange(t *testing.T) {
 	monitor := dumps.MonitorOutput("1", slices.Repeat([]string{`"ZREVRANGE" "a" "0" "49"`}, 1000)...)
 	dumps.WantMatches(t, validScenario(t, node.Samples(6379), monitor), "zrevrange = 50 ", `zrevrange = "200us"`)
 }
+
+func TestExtraDataHasTheMeasuredKeySize(t *testing.T) {
+	const info = "used_memory:1000000000\nused_memory_dataset:900000000\ndb0:keys=3000000,expires=0,avg_ttl=0\n"
+	d := draftOf(t, dumps.Member("1", "", "0-16383"), dumps.InfoPair("1", 10_000)+info)
+	d.MatchMemory(100e6, 1)
+	s, err := scenario.Parse("x", []byte(d.String()), scenario.Options{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	if got := s.Strategies[0].Settings.Cluster.ExtraKeySize; got != 300 {
+		t.Errorf("cluster.extra_key_size = %d, want 300", got)
+	}
+}

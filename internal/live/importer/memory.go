@@ -28,6 +28,7 @@ func largestValue(bytes int64) int {
 // Limits of a scenario.
 const (
 	maxStoredKeys = 100_000_000_000
+	minKeyBytes   = 32
 	maxValueBytes = 512 << 20
 	maxNodeBytes  = 1 << 50
 )

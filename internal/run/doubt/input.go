@@ -11,6 +11,9 @@ import (
 	"hotslot/internal/scenario/schema"
 	"hotslot/internal/text"
 	"hotslot/result"
+	"hotslot/sim/fault"
+	"hotslot/sim/keyspace"
+	"hotslot/sim/wire"
 	"hotslot/workloads"
 )
 
@@ -180,4 +183,15 @@ func estimatedIO(e *Evidence, _ *Limit) []Finding {
 			text.Compact.Number(gets.Typical), gets.Range(), n.IOSpeedup.Source.URL),
 		Remedy: fmt.Sprint("to change this, set node.costs.io_speedup, which is ", n.IOSpeedup),
 	})
+}
+
+func assumedKeySize(e *Evidence, _ *Limit) []Finding {
+	s := e.Settings
+	visitsAllKeys := func(c wire.Command) bool { return c.IteratesKeys() && !c.HasCursor() }
+	sendsKEYS := func(w scenario.Workload) bool { return slices.ContainsFunc(w.Executed(), visitsAllKeys) }
+	matters := slices.ContainsFunc(s.Events, fault.Event.MovesSlots) || slices.ContainsFunc(s.Workloads, sendsKEYS)
+	if !matters || s.Cluster.ExtraData == 0 || s.Cluster.ExtraKeySize > 0 {
+		return nil
+	}
+	return []Finding{{Detail: text.Bytes.Short(keyspace.DefaultExtraKeyBytes)}}
 }

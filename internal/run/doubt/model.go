@@ -74,30 +74,6 @@ func bufferedWrites(e *Evidence, l *Limit) []Finding {
 	})
 }
 
-func unmovedData(e *Evidence, l *Limit) (all []Finding) {
-	q := l.Quantity
-	for _, event := range e.Settings.Events {
-		if e.Settings.Cluster.ExtraData == 0 || !event.MovesSlots() {
-			continue
-		}
-		f := Finding{Subject: eventRef(event.Name)}
-		isAboutCallers := q.IsLatency() || q.Topic == metric.AboutErrors
-		isAboutMove := q.Topic == metric.AboutMigration || isAboutCallers && q.Window.FromEvent == event.Name
-		if l.IsDefault || !isAboutMove {
-			f.Effect = result.Marks
-		}
-		all = append(all, f)
-	}
-	return all
-}
-
-func unvisitedData(e *Evidence, _ *Limit) []Finding {
-	visitsAllKeys := func(c wire.Command) bool { return c.IteratesKeys() && !c.HasCursor() }
-	return e.workloadsWhere(func(w *scenario.Workload) bool {
-		return e.Settings.Cluster.ExtraData > 0 && slices.ContainsFunc(w.Executed(), visitsAllKeys)
-	})
-}
-
 func unrepeatedWork(e *Evidence, l *Limit) (all []Finding) {
 	for _, w := range e.Outcome.Workloads {
 		isTimed := w.Job != nil && cmp.Or(l.Quantity.Selector["workload"], w.Name) == w.Name

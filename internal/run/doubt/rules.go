@@ -126,6 +126,13 @@ var rules = []Rule{
 		reads:   outcome, detect: smallerMigrations,
 	},
 	{
+		Kind: "extra-key-size", Root: result.InputRoot, Effect: result.Marks, Title: "the size of the extra keys",
+		When:    "A migration moves `cluster.extra_data` or KEYS visits it, and the size of its keys is not stated.",
+		message: "we assumed {details} for each key of cluster.extra_data, and smaller keys would take longer",
+		remedy:  "set cluster.extra_key_size",
+		detect:  assumedKeySize, concernsMiss: true,
+	},
+	{
 		Kind: "fork-memory", Root: result.InputRoot, Effect: result.Marks, Title: "the memory for a snapshot",
 		When:    "A snapshot would not fit in the node type, and no limit on the node's memory is simulated.",
 		message: "with the copy-on-write memory of a snapshot, a node needs more memory than a {subjects} has",
@@ -160,21 +167,6 @@ var rules = []Rule{
 		When:    "Keys are read while their writes wait in a client's buffer.",
 		message: "the reads that miss a buffered write of {subjects} do not count as stale",
 		Limits:  staleness, detect: bufferedWrites,
-	},
-	{
-		Kind: "unmoved-data", Root: result.ModelRoot, Effect: result.Voids, Title: "moving cluster.extra_data",
-		When: "Slots with `cluster.extra_data` migrate. It only marks a pass if no stated limit is about the " +
-			"migration or its period.",
-		message: "in event {subjects}, cluster.extra_data moves in no time, and delays no request",
-		remedy:  `to judge the migration, give that data to a workload with total_size and rate = "0/s"`,
-		Limits:  anyLimit, detect: unmovedData,
-	},
-	{
-		Kind: "unvisited-data", Root: result.ModelRoot, Effect: result.Marks, Title: "KEYS on cluster.extra_data",
-		When:    "A workload sends KEYS to nodes with `cluster.extra_data`.",
-		message: "KEYS in {subjects} does not visit cluster.extra_data, so a real one blocks the node for longer",
-		remedy:  "to judge that, give that data to a workload",
-		Limits:  latency, detect: unvisitedData,
 	},
 	{
 		Kind: result.UnrepeatedWork, Root: result.ModelRoot, Effect: result.Voids, Title: "a job's failed operations",

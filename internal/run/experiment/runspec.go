@@ -493,7 +493,7 @@ func (p *runSpec) assemble(seed uint64, dumps []cluster.Dump, f *foresight) (cl 
 		Keys:      p.keys, Scripts: p.scripts(), LoadRisesAt: new(s.LoadRisesAt()), PoolSizes: p.poolSizes,
 		KeySets: p.keySets, KeyRates: p.keyRates(s.InitialRate), SustainedRates: p.keyRates(s.SustainedRate),
 	}
-	c.Node.ExtraData = s.Cluster.ExtraData
+	c.Node.ExtraData, c.Node.ExtraKeySize = s.Cluster.ExtraData, s.Cluster.ExtraKeySize
 	c.MemoryLimit, c.InContainer = s.TotalMemory(), s.Node.MemoryLimit > 0
 	c.ResidentExcess = s.Node.ResidentExcess
 	c.Keys.Missing, c.Keys.ExpireAt = p.missingKeys(seed), p.expireAt(seed)

@@ -177,7 +177,7 @@ func (p *planner) describeSlots(ctx context.Context, out *result.TransitionStep,
 	r := &result.Resharding{Slots: len(moving), DependsOnLayout: l.isAtStake}
 	out.Resharding = r
 	if before.trial.Settings().Cluster.ExtraData > 0 {
-		r.ExtraKeyBytes = extraValueSize
+		r.ExtraKeyBytes = int(before.trial.Settings().Cluster.Extra().ValueBytes())
 	}
 	gives, takes := make([]bool, l.primaries), make([]bool, l.primaries)
 	for _, slot := range moving {

@@ -27,8 +27,6 @@ const (
 	sampleName = "resharding-sample"
 	// mostKeys limits the keys of the run. The simulator stores every one of them if slots move.
 	mostKeys = 2e6
-	// A key of cluster.extra_data is assumed to have a value of extraValueSize, and to need extraKeySize in all.
-	extraValueSize, extraKeySize = 1000, 1100
 )
 
 // contents holds the number of keys and the bytes of memory in each slot.
@@ -37,7 +35,7 @@ type contents struct{ keys, bytes []float64 }
 // data returns what the slots of s hold. That is less than their keys need if the nodes evict some.
 func (s *state) data() (c contents) {
 	stored := 1 / max(1, s.use[result.MemoryResource])
-	extraKeys := float64(s.trial.Settings().Cluster.ExtraData) / extraKeySize / slots.Count
+	extraKeys := s.trial.Settings().Cluster.Extra().Keys() / slots.Count
 	for slot, keys := range s.keys {
 		c.keys = append(c.keys, stored*(keys+extraKeys))
 		c.bytes = append(c.bytes, stored*float64(s.bytes[slot]))
@@ -47,7 +45,7 @@ func (s *state) data() (c contents) {
 
 // keyShare returns the share of the keys of s that a sample has.
 func (s *state) keyShare() float64 {
-	total := float64(s.trial.Settings().Cluster.ExtraData) / extraKeySize
+	total := s.trial.Settings().Cluster.Extra().Keys()
 	for _, keys := range s.keys {
 		total += keys
 	}
@@ -221,7 +219,8 @@ func (s *sampler) fewerKeys() (set patch.Patch) {
 	removed := float64((1 - share) * extra)
 	if extra > 0 {
 		set = set.Set(patch.Workload(sampleName), patch.Set("kind", "keys").Set("keys", "extra-data:%d").
-			Set("count", int64(math.Ceil(share*extra/extraKeySize))).Set("value_size", extraValueSize).
+			Set("count", int64(math.Ceil(share*settings.Cluster.Extra().Keys()))).
+			Set("value_size", settings.Cluster.Extra().ValueBytes()).
 			Set("rate", "1/s").Set("mix", patch.Set(patch.Key("exists"), 1)))
 	}
 	for i := range settings.Workloads {
