@@ -5,7 +5,6 @@ import (
 
 	"hotslot/sim/checker"
 	"hotslot/sim/cluster"
-	"hotslot/sim/keyspace"
 	"hotslot/sim/serverstats"
 	"hotslot/sim/slots"
 	"hotslot/sim/wire"
@@ -36,7 +35,7 @@ func (hs *hotspots) slowestKey(i int, usage *serverstats.CallUsage) string {
 	const outlierFactor = 1.5
 	calls, hot := float64(usage.Count), &hs.onNode[i]
 	switch {
-	case usage.Keys != 1 || keyspace.IsCounted(usage.Key):
+	case usage.Keys != 1 || int(usage.Key) >= hs.cl.Keys.Count: // The key is only counted.
 	case usage.Longest.Seconds()*calls > outlierFactor*usage.Work.Seconds(),
 		float64(hs.keyCommands(usage.Key)) > calls/2:
 		return hs.cl.Config.Keys.Name(usage.Key)

@@ -308,6 +308,9 @@ func (r *Run) hottestSlots() []result.Slot {
 	for i := range hot {
 		s := &hot[i]
 		s.Node, s.Keys = r.owners.ownerName(s.Slot), r.keys.inSlot[s.Slot]
+		if r.cl.Keys.SlotKeys[s.Slot] == 0 { // Its commands have migrated keys that are only counted.
+			continue
+		}
 		// Commands per key are counted only on primaries, but a key that is alone in its
 		// slot can be identified without them.
 		if key := r.hot.inSlot[s.Slot]; r.hot.keyCommands(key) > 0 || s.Keys == 1 && r.keys.exists(key) {
