@@ -35,6 +35,14 @@ func BenchmarkProduction(b *testing.B) {
 	}
 }
 
+// BenchmarkProductionLongWork reshards 60 GB, which should take at most 60 CPU-seconds and 1 GB. It then reshards ten
+// times as much, which should take at most twice that.
+func BenchmarkProductionLongWork(b *testing.B) {
+	for _, size := range []string{"60GB", "600GB"} {
+		b.Run(size, func(b *testing.B) { measureProcess(b, "six-to-eight-shards", "workload.sessions.total_size="+size) })
+	}
+}
+
 // BenchmarkProductionAdvice searches for the fixes of three problems whose runs are long or many.
 func BenchmarkProductionAdvice(b *testing.B) {
 	b.Setenv(childAdvises, "1")

@@ -51,14 +51,24 @@ func (s *Schedule) owners(selectors []Selector) (owners []slots.Owner) {
 
 // startScaleOut adds the event's new primaries and replicas to the cluster.
 func (t target) startScaleOut() {
-	if t.s.Operator.Plans[t.Name] != nil { // The run has started with its nodes.
+	added := t.s.NodesAt(slices.Concat(t.Nodes, t.Others))
+	if slices.ContainsFunc(added, t.s.Shape.HasJoined) { // The run has started with them.
 		t.moveSlots()
 		return
 	}
-	for _, id := range t.s.NodesAt(slices.Concat(t.Nodes, t.Others)) {
+	for _, id := range added {
 		t.s.addNode(t.now, id, slots.None)
 	}
 	t.s.add(step{t.now.Add(joinPoll), t.index, stepScaleOut})
+}
+
+// Joined returns the value of [client.Topology.Joined] with which a scale-out need not wait for its nodes.
+func (s *Schedule) Joined(event int) []slots.Owner {
+	primaries, added := s.Shape.PrimaryOf(), s.owners(s.Events[event].Nodes)
+	for i, node := range slices.Concat(added, s.owners(s.Events[event].Others)) {
+		primaries[node] = added[i%len(added)]
+	}
+	return primaries[s.Shape.InitialNodes():]
 }
 
 // continueScaleOut advances a scale-out event. It waits for the new nodes to join the

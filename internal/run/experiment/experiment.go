@@ -211,7 +211,7 @@ func (e *experiment) addSpecs() {
 	for _, s := range e.scenario.Strategies {
 		p := &runSpec{strategy: s, quantities: e.requiredQuantities(s.Name), slos: objectivesOf(e.scenario, s.Name)}
 		switch {
-		case e.scenario.IsExcerpt():
+		case e.scenario.IsExcerpt() || e.options.Outside != nil:
 			p.longWork = leaveUnfinished
 		case e.mayExtend && !e.scenario.StatesDuration(s.Name):
 			p.longWork = projectIfLong

@@ -51,7 +51,10 @@ type projector struct {
 	shown    measured
 	worst    reading // that of shown
 	doubts   []doubt.Finding
-	times    map[result.Ref]time.Duration // of the works that have been projected
+	longest  time.Duration // of the projected times
+	reached  []string      // the events that a last stretch has completed
+
+	operations, events uint64 // of all runs
 }
 
 // A reading holds what one stretch has measured.
@@ -66,17 +69,17 @@ type reading struct {
 func project(ctx context.Context, first measured, seed uint64, limits []result.Condition, o Options) (
 	*projector, error) {
 
-	p := &projector{first: first, shown: first, seed: seed, options: o, limits: limits,
-		times: map[result.Ref]time.Duration{}}
-	if p.works = p.findWork(); len(p.works) == 0 {
-		return p, nil
+	first, err := skipJoining(ctx, first, seed, limits, o)
+	p := &projector{first: first, shown: first, seed: seed, options: o, limits: limits, works: first.findWork(limits)}
+	if err != nil || len(p.works) == 0 {
+		return p, err
 	}
+	p.operations, p.events = first.Operations(), first.Events()
 	for _, q := range first.spec.quantities {
 		if p.limitsOn(q) != nil && q.Metric.Info().OverStretches != metric.Recorded {
 			p.judged = append(p.judged, q)
 		}
 	}
-	var err error
 	if p.worst, err = p.read(ctx, first, nil); err != nil {
 		return nil, err
 	}
@@ -89,9 +92,7 @@ func project(ctx context.Context, first measured, seed uint64, limits []result.C
 		if err != nil && !errors.Is(err, cluster.ErrTooLarge) {
 			return nil, err
 		}
-		if took > 0 {
-			p.times[w.Subject()] = took
-		}
+		p.longest = max(p.longest, took)
 	}
 	for _, w := range p.works {
 		w.Record(first.Cluster())
@@ -106,22 +107,37 @@ func project(ctx context.Context, first measured, seed uint64, limits []result.C
 }
 
 // findWork returns the work to project.
-func (p *projector) findWork() []stretch.Work {
-	spec := p.first.spec
-	if spec.longWork == leaveUnfinished || spec.outside != nil {
-		return nil
-	}
-	works := stretch.Find(p.first.Run, p.limits)
-	endsLater := func(c result.Condition) bool { return p.first.Extent(c.Quantity) == collect.EndsLater }
-	if works == nil || slices.ContainsFunc(p.limits, endsLater) {
-		return nil
-	}
-	s, pending := &spec.strategy.Settings, append(p.first.PendingEvents(), p.first.PendingWorkloads()...)
-	return slices.DeleteFunc(works, func(w stretch.Work) bool {
-		return spec.longWork == projectIfLong && slices.ContainsFunc(pending, func(u collect.Pending) bool {
-			return u.Name == w.Subject().Name && s.CanLast(s.DurationUntil(u.UntilS))
-		})
+func (m measured) findWork(limits []result.Condition) []stretch.Work {
+	endsLater := func(c result.Condition) bool { return m.Extent(c.Quantity) == collect.EndsLater }
+	return slices.DeleteFunc(stretch.Find(m.Run, limits), func(w stretch.Work) bool {
+		return !m.mayProject(w.Subject()) || slices.ContainsFunc(limits, endsLater)
 	})
+}
+
+// mayProject applies the [longWorkPolicy] to an event or a job that m leaves unfinished.
+func (m measured) mayProject(work result.Ref) bool {
+	s := &m.spec.strategy.Settings
+	isShort := func(u collect.Pending) bool { return u.Name == work.Name && s.CanLast(s.DurationUntil(u.UntilS)) }
+	if m.spec.longWork == projectIfLong {
+		return !slices.ContainsFunc(append(m.PendingEvents(), m.PendingWorkloads()...), isShort)
+	}
+	return m.spec.longWork == projectAlways
+}
+
+// skipJoining repeats a run that has ended while the nodes of a long scale-out were joining, with those nodes in
+// place. It returns m if that does not apply, or if the wait may matter.
+func skipJoining(ctx context.Context, m measured, seed uint64, limits []result.Condition, o Options) (measured, error) {
+	event, start := stretch.AfterJoining(m.Run)
+	if start == nil || !m.mayProject(event) || !m.spec.strategy.Settings.IsSteadyApartFrom(event) || m.FallsBehind() {
+		return m, nil
+	}
+	spec := *m.spec
+	spec.progress = start
+	run, builder, err := spec.measure(ctx, seed, o.Dumps, o.Playback)
+	if joined := (measured{run, &spec, builder}); err == nil && len(joined.findWork(limits)) > 0 {
+		return joined, nil
+	}
+	return m, err
 }
 
 // limitsOn returns the limits on q, or on the quantity of which it is a variant.
@@ -159,6 +175,8 @@ func (p *projector) simulate(ctx context.Context, w stretch.Work, s *stretch.Str
 		if err != nil {
 			return nil, err
 		}
+		p.operations += run.Operations()
+		p.events += run.Events()
 		m := measured{run, spec, builder}
 		r, err := p.read(ctx, m, s)
 		if err != nil {
@@ -211,12 +229,14 @@ func (p *projector) read(ctx context.Context, m measured, s *stretch.Stretch) (r
 		if p.isAveraged(q) && q.Metric.Info().Quantile > 0 {
 			latencies[i] = m.Latencies(q)
 		}
+		how := q.Metric.Info().OverStretches
+		isAboutEnd := how == metric.Final || how == metric.Summed && q.WorstCase
 		switch extent := p.first.Extent(q); {
 		case extent == collect.Ended:
 			if s != nil {
 				values[i] = math.NaN()
 			}
-		case !isLast && (extent == collect.BeginsLater || q.Metric.Info().OverStretches == metric.Final):
+		case !isLast && (extent == collect.BeginsLater || isAboutEnd):
 			values[i] = math.NaN()
 		}
 	}
@@ -255,6 +275,11 @@ func (p *projector) keep(m measured, r reading, isShort bool) {
 		p.shown, p.worst = m, r
 	}
 	if r.Part == result.LastPart {
+		for i, e := range m.Cluster().Config.Events {
+			if m.WhyIncomplete(i) == "" {
+				p.reached = append(p.reached, e.Name)
+			}
+		}
 		p.doubts = append(p.doubts, slices.DeleteFunc(p.detect(m), func(f doubt.Finding) bool {
 			// The first run says whether the work itself is in doubt.
 			return slices.ContainsFunc(p.works, func(w stretch.Work) bool { return w.Subject() == f.Subject })

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"hotslot/internal/metric"
+	"hotslot/internal/rule"
 	"hotslot/internal/run/collect"
 	"hotslot/internal/run/doubt"
 	"hotslot/internal/run/stretch"
@@ -20,13 +21,16 @@ import (
 // apply replaces the values in out, the sample of p.shown, with those of the whole work. It returns how far off they
 // may be.
 func (p *projector) apply(out *sample) (ranges []doubt.Projection) {
+	if len(p.works) == 0 {
+		return nil
+	}
 	if p.worst.Stretch != nil {
 		out.Stretch = &p.worst.Stretch.Stretch
 	}
-	var longest time.Duration
-	for _, took := range p.times {
-		longest = max(longest, took)
-	}
+	out.operations, out.events = p.operations, p.events
+	out.Diagnostics = slices.DeleteFunc(out.Diagnostics, func(d result.Diagnostic) bool {
+		return d.Rule == rule.MissedEvent && slices.Contains(p.reached, d.Subjects[0].Name)
+	})
 	for at, q := range p.first.spec.quantities {
 		value, i := &out.values[at], indexOf(p.judged, q)
 		high, isProjected := 0.0, out.TimingOf(q) == result.ProjectedTime
@@ -34,14 +38,14 @@ func (p *projector) apply(out *sample) (ranges []doubt.Projection) {
 			*value = p.worstValue(i, *value)
 		}
 		switch {
-		case i < 0 || longest == 0 || p.first.Extent(q) != collect.Open:
+		case i < 0 || p.longest == 0 || p.first.Extent(q) != collect.Open:
 		case q.Metric.Info().OverStretches == metric.Summed:
 			var sum float64
-			sum, high = p.total(i, longest)
+			sum, high = p.total(i, p.longest)
 			*value, isProjected = max(*value, sum), true
 		case p.isAveraged(q) && text.Finite(*value):
 			*value = p.average(i, *value)
-		case q.Metric == metric.MemoryTimeToFull && p.first.Value(q) < float64(longest.Microseconds()):
+		case q.Metric == metric.MemoryTimeToFull && p.first.Value(q) < float64(p.longest.Microseconds()):
 			*value = min(*value, p.first.Value(q)) // The work may not relieve the node in time.
 		}
 		if isProjected && *value > 0 && !q.WorstCase && !q.Settled {

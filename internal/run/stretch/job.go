@@ -9,6 +9,7 @@ import (
 	"hotslot/sim"
 	"hotslot/sim/client"
 	"hotslot/sim/cluster"
+	"hotslot/sim/node"
 	"hotslot/sim/wire"
 	"hotslot/workloads"
 )
@@ -33,7 +34,7 @@ func findJob(r *collect.Run, index int) *job {
 	j := &job{first: cl, index: index, load: load, spec: w.Spec}
 	grows := func(set cluster.KeySet) bool { return set.Grows && w.IDs.Has(set.First) }
 	resizesValues := slices.ContainsFunc(w.Spec.Executed(), wire.Command.Writes) &&
-slices.ContainsFunc(cl.Config.KeySets, grows)
+		slices.ContainsFunc(cl.Config.KeySets, grows)
 	due, done := cl.Recorders[index].Job.Progress(cl.Span.From)
 	if due != j.Begin() || done == 1 || resizesValues || j.timeAtPaceOf(cl) == 0 {
 		return nil
@@ -75,6 +76,9 @@ func (j *job) Project(simulate Simulator) time.Duration {
 		return 0
 	}
 	took := j.timeAtPaceOf(cl)
+	if j.usesUpCredit(cl, took) {
+		return 0
+	}
 	middle.Weight = 1 / j.doneIn(cl)
 	if done, key, ok := j.bigKey(); ok {
 		s := j.stretchAt(result.BigKeyPart, done, took)
@@ -88,6 +92,17 @@ func (j *job) Project(simulate Simulator) time.Duration {
 	}
 	j.took = max(atFirst/4+took/2+j.timeAtPaceOf(cl)/4, j.first.Span.To.Sub(j.Begin())) // the trapezoidal rule
 	return j.took
+}
+
+// usesUpCredit reports whether a node would run out of burst credit if the job went on for the given time as it has in
+// a run. Its pace would then change.
+func (j *job) usesUpCredit(cl *cluster.Cluster, took time.Duration) bool {
+	return cl.Config.Network.NodeBurst.Credit > 0 && slices.ContainsFunc(cl.Nodes, func(n *node.Node) bool {
+		used := 1 - cl.Net.Hosts.CreditLeft(n.ID(), cl.Span.To)
+		out, in := cl.Net.Hosts.BaselineLoad(sim.Window{From: cl.Span.From, To: cl.Span.To}, n.ID())
+		isAboveBaseline := scale(cl.Config.Duration, max(out, in)) > cl.Span.To.Sub(j.Begin())
+		return isAboveBaseline && scale(took, used) > cl.Span.To.Sub(j.Begin())
+	})
 }
 
 // stretchAt returns the stretch that starts when the given share of a round is done, if a round takes the given time.

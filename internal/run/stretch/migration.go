@@ -9,6 +9,7 @@ import (
 	"hotslot/internal/run/collect"
 	"hotslot/result"
 	"hotslot/sim"
+	"hotslot/sim/client"
 	"hotslot/sim/cluster"
 	"hotslot/sim/fault"
 	"hotslot/sim/migration"
@@ -78,15 +79,19 @@ func (m *resharding) readTopology() bool {
 	for _, owner := range m.before {
 		owners[owner] = true
 	}
-	shape := cl.Shape
-	for _, n := range cl.Nodes[shape.InitialNodes():] {
+	for _, n := range cl.Nodes[cl.Shape.InitialNodes():] {
 		primary := slots.None
 		if n.EverStarted() {
 			primary = n.PrimaryOf()
 		}
-		shape.Joined = append(shape.Joined, primary)
+		m.joined = append(m.joined, primary)
 	}
-	m.joined = shape.Joined
+	return canStart(cl.Shape, m.joined, owners)
+}
+
+// canStart reports whether a run can start with the given added nodes, and with slots on the given owners.
+func canStart(shape client.Topology, joined []slots.Owner, owners map[slots.Owner]bool) bool {
+	shape.Joined = joined
 	primaries := shape.PrimaryOf()
 	for id, primary := range primaries {
 		isValid := primary == slots.None || int(primary) <= id && primaries[primary] == primary
@@ -95,6 +100,21 @@ func (m *resharding) readTopology() bool {
 		}
 	}
 	return !owners[slots.None]
+}
+
+// AfterJoining returns a scale-out whose nodes are still joining when r ends, and a start at which they have joined.
+// The start is nil if there is no such event.
+func AfterJoining(r *collect.Run) (result.Ref, cluster.Progress) {
+	cl := r.Cluster()
+	for i, e := range cl.Config.Events {
+		isJoining := e.Do == fault.DoScaleOut && cl.Timeline.StartTimes[i] != sim.Never &&
+			len(cl.Operator.Migrations()) == 0
+		if isJoining && !e.Tool.Atomic && canStart(cl.Shape, cl.Faults.Joined(i), nil) {
+			return result.Ref{Kind: result.EventRef, Name: e.Name},
+				&cluster.MigrationProgress{Owners: cl.Shape.Table(), Joined: cl.Faults.Joined(i)}
+		}
+	}
+	return result.Ref{}, nil
 }
 
 func (m *resharding) Subject() result.Ref {

@@ -1,0 +1,175 @@
+package stretch_test
+
+import (
+	"cmp"
+	"math"
+	"os"
+	"strings"
+	"testing"
+
+	"hotslot/internal/rule"
+	"hotslot/internal/run/experiment"
+	"hotslot/internal/scenario"
+	"hotslot/internal/testutil/tier"
+	"hotslot/result"
+)
+
+func run(t *testing.T, text string, set ...string) *result.Strategy {
+	t.Helper()
+	s, err := scenario.Parse("long.toml", []byte(text), scenario.Options{Set: set})
+	if err != nil {
+		t.Fatal(err)
+	}
+	r, err := experiment.Run(t.Context(), s, experiment.Options{Settling: experiment.KeepDoubts})
+	if err != nil {
+		t.Fatal(err)
+	}
+	return &r.Strategies[0]
+}
+
+// A workCase changes a scenario, and has the answer that was worked out on paper.
+type workCase struct {
+	name, text, set string // set holds overrides, separated by semicolons
+	verdict         result.Verdict
+	shown           result.WorkPart // empty for the first run
+	seconds         float64         // projected, within 10%; 0 if it is not checked
+}
+
+func (c workCase) check(t *testing.T, base string) *result.Strategy {
+	s := run(t, base+c.text, strings.FieldsFunc(c.set, func(r rune) bool { return r == ';' })...)
+	if s.SLO.Verdict != c.verdict {
+		t.Errorf("got %s, want %s; misses %+v, doubts %+v", s.SLO.Verdict, c.verdict, s.SLO.With(result.Fail), s.SLO.Doubts)
+	}
+	if got := cmp.Or(s.Stretch, new(result.Stretch)).Part; got != c.shown && c.verdict == result.Fail {
+		t.Errorf("the result shows the part %q, want %q", got, c.shown)
+	}
+	if got := projectedSeconds(s); c.seconds > 0 && math.Abs(got/c.seconds-1) > 0.1 {
+		t.Errorf("the projected time is %.0f s, want %.0f s", got, c.seconds)
+	}
+	return s
+}
+
+func projectedSeconds(s *result.Strategy) float64 {
+	if w := s.Workload("job"); w != nil && w.Job.IsProjected {
+		return w.Job.Duration / 1e6
+	}
+	if len(s.Migrations) > 0 && s.Migrations[0].IsProjected {
+		return s.Migrations[0].Duration.Mean / 1e6
+	}
+	return 0
+}
+
+func checkAll(t *testing.T, base string, cases []workCase) {
+	for _, c := range cases {
+		t.Run(c.name, func(t *testing.T) {
+			t.Parallel()
+			c.check(t, base)
+		})
+	}
+}
+
+// scaleOut moves 4,096 slots of about 12 keys. Each takes 11 round trips of 2 ms, or 90 s in all. Slot 11298, which has
+// the tag {d}, is among the last third.
+const scaleOut = `duration = "4s"
+slo = ["p99 < 20ms"]
+network.latency = "1ms"
+workload.w = { kind = "keys", keys = "k:%d", count = 200_000, rate = "1k/s" }
+event.grow = { at = "1s", do = "scale-out", node = "added 0", batch_size = 100 }
+`
+
+func TestResharding(t *testing.T) {
+	const drain = "event.grow.do=drain;event.grow.node=primary 2;"
+	checkAll(t, scaleOut, []workCase{
+		{name: "even", verdict: result.Pass, seconds: 90},
+		{name: "still joining", set: "duration=1s", verdict: result.Pass, seconds: 90},
+		{name: "pauses", set: "event.grow.pause=100ms", verdict: result.Pass, seconds: 500},
+		{name: "too slow", set: "slo=['migration.duration < 60s']", verdict: result.Fail},
+		{name: "near its limit", set: "slo=['migration.duration < 100s']", verdict: result.Inconclusive},
+		{name: "state at the end", set: "slo=['slots.open == 0', 'node.slots.max < 4100']", verdict: result.Pass},
+		{name: "big key", verdict: result.Fail, shown: result.BigKeyPart, text: `workload.big = { kind = "keys",
+			keys = "{d}:index", type = "hash", elements = 600_000, rate = "0/s" }`},
+		{name: "hot tag", set: "slo=['tryagain.count == 0']", verdict: result.Fail, shown: result.HotSlotPart,
+			text: `workload.tag = { kind = "batch", keys = "{d}:%d", count = 2000, size = 5, rate = "200/s" }`},
+		// Such a client ends up with MOVED for a quarter of its requests, and gets about 11,000 in all.
+		{name: "slot map that is never updated", set: "client.on_moved=ignore;slo=['moved.count < 7000']",
+			verdict: result.Fail},
+		// A node serves about 630 ops/s, and the target ends up with 667.
+		{name: "drain that overloads", verdict: result.Fail, shown: result.LastPart,
+			set: drain + "event.grow.to=primary 0;node.costs.speed=0.0035;slo=['p99 < 1s']"},
+		{name: "drain that fills a node", verdict: result.Fail, shown: result.FullTargetPart,
+			set: drain + "event.grow.to=primary 0;workload.w.value_size=1KB;node.maxmemory=135MB"},
+		{name: "event after the end", verdict: result.Fail, shown: result.LastPart,
+			text: `event.stall = { after = "migration-done", do = "stall", node = "added 0", block_time = "1s" }`},
+		{name: "fault that the run does not reach", verdict: result.Inconclusive,
+			text: `event.stall = { at = "60s", do = "stall", node = "primary 0", block_time = "1s" }`},
+		{name: "atomic", verdict: result.Inconclusive,
+			set: "cluster.version=valkey-9.0;event.grow.tool=atomic;cluster.extra_data=60GB;slo=['p99 < 1s']"},
+	})
+}
+
+func TestEventAfterTheEndCountsAsTested(t *testing.T) {
+	s := run(t, scaleOut+`event.stall = { after = "migration-done", do = "stall", node = "added 0", block_time = "1ms" }`)
+	if d := s.Diagnostic(result.Info, rule.MissedEvent); d != nil || !s.SLO.IsMet() {
+		t.Errorf("got %s with %+v, want a plain pass", s.SLO.Verdict, d)
+	}
+}
+
+func TestShortWorkRunsWhole(t *testing.T) {
+	s := run(t, strings.TrimPrefix(scaleOut, `duration = "4s"`), "workload.w.rate=100/s", "event.grow.count=1000")
+	if m := s.Migrations[0]; m.IsProjected || m.SeedsCompleted != 1 {
+		t.Errorf("got %+v, want a whole migration", m)
+	}
+}
+
+// backfill has one worker, whose 90,000 round trips of 2 ms take 180 s.
+const backfill = `duration = "2s"
+slo = ["p99 < 5ms"]
+network.latency = "1ms"
+workload.api = { kind = "keys", keys = "k:%d", count = 90_000, rate = "1k/s", mix = { get = 1 } }
+workload.job = { kind = "burst", keys = "k:%d", count = 90_000, command = "set", size = 90_000, every = "24h", workers = 1 }
+`
+
+func TestJob(t *testing.T) {
+	const fills = "workload.job.keys=new:%d;workload.job.prefill=0;workload.job.value_size=1KB;node.maxmemory=30MB;"
+	const purges = "workload.job.command=del;slo=['hit_rate > 30%'];"
+	checkAll(t, backfill, []workCase{
+		{name: "full speed", verdict: result.Pass, seconds: 180},
+		{name: "throttled", set: "workload.job.rate_limit=50/s", verdict: result.Pass, seconds: 1800},
+		{name: "overruns its interval", set: "workload.job.every=60s", verdict: result.Fail},
+		{name: "fills memory", set: fills, verdict: result.Fail, shown: result.LastPart},
+		{name: "evicts", set: fills + "node.maxmemory_policy=allkeys-lru;slo=['evicted_keys < 1000000']",
+			verdict: result.Pass},
+		{name: "purges", set: purges, verdict: result.Fail, shown: result.LastPart},
+		{name: "purges keys that come back", set: purges + "workload.job.rate_limit=50/s", verdict: result.Pass,
+			text: `origin = { query_time = "100us", concurrency = 10 }`},
+		{name: "big key", set: "workload.job.command=del", verdict: result.Fail, shown: result.BigKeyPart,
+			text: `workload.big = { kind = "keys", keys = "k:70000", type = "set", elements = 2_000_000, rate = "0/s" }`},
+		// Each node takes in about 15 MB/s, so its credit lasts for a minute.
+		{name: "uses up burst credit", verdict: result.Inconclusive, set: "workload.job.keys=new:%d;" +
+			"workload.job.value_size=100KB;network.node_bandwidth=5MB/s;network.node_burst={bandwidth='1GB/s',credit='600MB'}"},
+		{name: "spike", verdict: result.Inconclusive,
+			text: `workload.spike = { kind = "burst", keys = "s:%d", count = 100, size = 6000, over = "60s", every = "24h" }`},
+	})
+}
+
+// The verdicts and the times are those of whole runs with version 1.0.0.
+func TestAgreesWithWholeRuns(t *testing.T) {
+	tier.Slow(t)
+	for _, c := range []workCase{
+		{name: "even", verdict: result.Pass, seconds: 45},
+		{name: "zipf", verdict: result.Pass, seconds: 45},
+		{name: "large-batches", verdict: result.Fail, seconds: 28},
+		{name: "busy", verdict: result.Pass, seconds: 73},
+		{name: "big-key", verdict: result.Fail, shown: result.BigKeyPart, seconds: 51},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			t.Parallel()
+			text, err := os.ReadFile("testdata/" + c.name + ".toml")
+			if err != nil {
+				t.Fatal(err)
+			}
+			c.set = "duration=6s"
+			c.check(t, string(text))
+		})
+	}
+}
