@@ -170,7 +170,7 @@ func laterMisses(first, later *result.SLO, times float64) []result.Threshold {
 		}
 		usual := float64(first.Thresholds[i].Value)
 		usual += float64(3 * math.Sqrt(usual)) // standard deviations of a count
-		return !t.IsExceededBy(float64(t.Value) - float64(usual*(times-1)))
+		return !t.IsExceededBy(max(0, float64(t.Value)-float64(usual*(times-1))))
 	})
 }
 

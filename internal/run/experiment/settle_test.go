@@ -61,6 +61,8 @@ func TestSettling(t *testing.T) {
 			verdict: result.Inconclusive, duration: 2},
 		{name: "count in each period", text: "slo = ['misses < 700', 'p99 < 10s']\n" + absent + stampede,
 			verdict: result.Pass, duration: 10, runs: 2},
+		{name: "count at its usual rate", text: "slo = ['misses < 700', 'p99 < 10s']\n" + absent + ttl("5m"),
+			verdict: result.Pass, duration: 10, runs: 2},
 
 		{name: "lucky seed", text: recovery + failover, verdict: result.Fail, duration: 8, addsSeeds: true},
 		{name: "stated seeds", text: recovery + "seeds = 1\n" + failover,
