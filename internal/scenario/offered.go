@@ -180,17 +180,6 @@ func (s *Settings) ExpirySpread() float64 {
 	return spread
 }
 
-// ReloadTime returns the seconds that the origin needs to load every key once, at its full concurrency.
-func (s *Settings) ReloadTime() float64 {
-	var keys float64
-	for _, r := range s.KeyRanges() {
-		if s.isLoadedFromOrigin(r.Contents) {
-			keys += float64(r.group[0].usage.Keys)
-		}
-	}
-	return keys * s.Origin.QueryTime.Mean().Seconds() / float64(s.Origin.Concurrency)
-}
-
 // QueueFillTime returns about how long the job queue of w takes to reach its usual length, up to an hour. It is the
 // relaxation time of an M/M/c queue (Morse, 1955), or 0 if w has no consumers or they are less than 80% busy.
 func (w *Workload) QueueFillTime() time.Duration {

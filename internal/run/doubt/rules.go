@@ -313,7 +313,7 @@ var rules = []Rule{
 		Root:   result.TimeRoot,
 		Effect: result.Voids,
 		Title:  "keys that expire together",
-		When: "Keys expire together after the run, or with too little jitter for a limit. " +
+		When: "Keys expire together after the run. " +
 			"It only marks a pass if they are a job's, not `origin.fill_time`'s.",
 		message: "the keys of {subjects} expire {details} after the run ends, and their readers then miss",
 		Limits:  anyLimit,

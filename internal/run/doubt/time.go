@@ -2,7 +2,6 @@ package doubt
 
 import (
 	"cmp"
-	"math"
 	"slices"
 	"time"
 
@@ -144,29 +143,14 @@ func (e *Evidence) feelsMisses(l *Limit) bool {
 	return l.Quantity.CountsMisses() || origin.Enabled() && l.isExceededByStall(origin.QueryTime.Mean())
 }
 
-// expiringFill finds the keys of origin.fill_time, unless they expire so gradually that l cannot show it.
-func expiringFill(e *Evidence, l *Limit) []Finding {
-	const headroom = 2 // At half of its capacity, the origin has short queues.
-	s, o := e.Settings, &e.Settings.Origin
-	f := Finding{Subject: settingRef("origin.fill_time"), Detail: "together", UntilS: s.LastExpiry()}
-	spread := s.ExpirySpread()
-	if spread > 0 {
-		f.Detail = "over about " + text.Span(spread)
-	}
-	slowMiss := headroom*o.QueryTime.At(math.MaxUint64/100*99) + 2*o.Latency.Mean()
-	if o.LockTTL > 0 {
-		slowMiss += o.PollInterval
-	}
-	feelsMisses := l.Quantity.Metric.Info().NeedsAllKeys || l.isExceededByStall(slowMiss)
-	return findIf(feelsMisses || headroom*s.ReloadTime() > spread, f)
-}
-
 func laterExpiry(e *Evidence, l *Limit) []Finding {
 	s := e.Settings
 	if s.ExpiredBy().Seconds() > e.end() {
-		if found := expiringFill(e, l); found != nil {
-			return found
+		f := Finding{Subject: settingRef("origin.fill_time"), Detail: "together", UntilS: s.LastExpiry()}
+		if spread := s.ExpirySpread(); spread > 0 {
+			f.Detail = "over about " + text.Span(spread)
 		}
+		return []Finding{f}
 	}
 	return e.eachWorkload(func(_ int, w *scenario.Workload) []Finding {
 		at := s.LaterExpiry(w)
