@@ -359,7 +359,7 @@ rate = "1/s"
 			t.Fatal(err)
 		}
 		p.quantities = wanted
-		sample, err := p.run(context.Background(), 1, nil, Options{}, true)
+		sample, err := p.run(context.Background(), 1, nil, leaveUnfinished, Options{}, true)
 		if err != nil {
 			t.Fatal(err)
 		}

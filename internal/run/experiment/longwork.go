@@ -47,12 +47,13 @@ type projector struct {
 	judged  []result.Quantity // those of the limits, with their variants
 	works   []stretch.Work
 
-	readings []reading // that of the first run, and then one for each stretch
-	shown    measured
-	worst    reading // that of shown
-	doubts   []doubt.Finding
-	longest  time.Duration // of the projected times
-	reached  []string      // the events that a last stretch has completed
+	readings  []reading // that of the first run, and then one for each stretch
+	shown     measured
+	worst     reading // that of shown
+	doubts    []doubt.Finding
+	longest   time.Duration           // of the projected times
+	reached   []string                // the events that a last stretch has completed
+	misplaced *[]result.MisplacedKeys // after a migration; its other stretches end with a slot half moved
 
 	operations, events uint64 // of all runs
 }
@@ -213,6 +214,9 @@ func (p *projector) specFor(w stretch.Work, s *stretch.Stretch, length time.Dura
 			e.When = fault.When{At: begin} // An alert that has started the work may no longer fire.
 		}
 	}
+	if s.Part == result.TypicalPart { // The time before the work would dilute it.
+		settings.Warmup = time.Duration(begin)
+	}
 	settings.Duration = time.Duration(begin) + length - settings.Warmup
 	return &spec
 }
@@ -275,6 +279,9 @@ func (p *projector) keep(m measured, r reading, isShort bool) {
 		p.shown, p.worst = m, r
 	}
 	if r.Part == result.LastPart {
+		if r.Of.Kind == result.EventRef {
+			p.misplaced = new(m.Strategy().MisplacedKeys)
+		}
 		for i, e := range m.Cluster().Config.Events {
 			if m.WhyIncomplete(i) == "" {
 				p.reached = append(p.reached, e.Name)

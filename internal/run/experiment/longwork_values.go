@@ -27,6 +27,9 @@ func (p *projector) apply(out *sample) (ranges []doubt.Projection) {
 	if p.worst.Stretch != nil {
 		out.Stretch = &p.worst.Stretch.Stretch
 	}
+	if p.misplaced != nil {
+		out.MisplacedKeys = *p.misplaced
+	}
 	out.operations, out.events = p.operations, p.events
 	out.Diagnostics = slices.DeleteFunc(out.Diagnostics, func(d result.Diagnostic) bool {
 		return d.Rule == rule.MissedEvent && slices.Contains(p.reached, d.Subjects[0].Name)

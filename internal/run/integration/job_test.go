@@ -53,9 +53,10 @@ func TestJobDuration(t *testing.T) {
 	}
 }
 
+// These jobs show no steady pace. Package stretch tests those that do.
 func TestUnfinishedJobDoesNotPass(t *testing.T) {
 	for _, settings := range []string{
-		`over = "60s"`, `workers = 1`, `workers = 4; rate_limit = "100/s"`,
+		`over = "60s"`,
 		`workers = 1; pipeline = 500; think_time = "1m"`, `workers = 2; pipeline = 400; from = "2095ms"`,
 	} {
 		if slo := runJob(

@@ -114,6 +114,12 @@ func TestEventAfterTheEndCountsAsTested(t *testing.T) {
 	}
 }
 
+func TestHalfMovedSlotHasNoMisplacedKeys(t *testing.T) {
+	if s := run(t, scaleOut, "cluster.extra_data=60GB"); len(s.MisplacedKeys) > 0 {
+		t.Errorf("got %+v", s.MisplacedKeys)
+	}
+}
+
 func TestShortWorkRunsWhole(t *testing.T) {
 	s := run(t, strings.TrimPrefix(scaleOut, `duration = "4s"`), "workload.w.rate=100/s", "event.grow.count=1000")
 	if m := s.Migrations[0]; m.IsProjected || m.SeedsCompleted != 1 {
@@ -135,6 +141,9 @@ func TestJob(t *testing.T) {
 	checkAll(t, backfill, []workCase{
 		{name: "full speed", verdict: result.Pass, seconds: 180},
 		{name: "throttled", set: "workload.job.rate_limit=50/s", verdict: result.Pass, seconds: 1800},
+		// The job adds 500 ops/s, but only to the last tenth of the run.
+		{name: "starts late", set: "workload.job.from=2.8s;slo=['offered_load < 1400/s']", verdict: result.Fail,
+			shown: result.TypicalPart},
 		{name: "overruns its interval", set: "workload.job.every=60s", verdict: result.Fail},
 		{name: "fills memory", set: fills, verdict: result.Fail, shown: result.LastPart},
 		{name: "evicts", set: fills + "node.maxmemory_policy=allkeys-lru;slo=['evicted_keys < 1000000']",
