@@ -11,12 +11,17 @@ import (
 
 const projectedLabel = "PROJECTED"
 
-// DescribeStretch returns a phrase for the point in some work at which s begins, such as "at the end of grow".
-func DescribeStretch(s *result.Stretch) string {
+// LocateStretch returns a phrase for the point in some work at which s begins, such as "at the end of grow".
+func LocateStretch(s *result.Stretch) string {
 	if s.Part == result.LastPart {
 		return "at the end of " + s.Of.Name
 	}
-	return fmt.Sprintf("%.0f%% into %s", 100*s.Done, s.Of.Name) + map[result.WorkPart]string{
+	return fmt.Sprintf("%.0f%% into %s", 100*s.Done, s.Of.Name)
+}
+
+// describeStretch is like [LocateStretch], but adds what is unusual about s.
+func describeStretch(s *result.Stretch) string {
+	return LocateStretch(s) + map[result.WorkPart]string{
 		result.BigKeyPart:     ", at the key " + s.Key,
 		result.HotSlotPart:    ", when a hot slot moves",
 		result.FullTargetPart: ", when a node is fullest",
@@ -30,7 +35,7 @@ func projectedLines(rows []*result.Strategy) (lines []doc.Line) {
 	for _, s := range rows {
 		names = append(names, s.ProjectedWork()...)
 		if s.Stretch != nil {
-			worst.add(s.Name, "the figures are those of the worst stretch, "+DescribeStretch(s.Stretch))
+			worst.add(s.Name, "the figures are those of the worst stretch, "+describeStretch(s.Stretch))
 		}
 	}
 	if names == nil {

@@ -549,20 +549,27 @@ func (t timeline) drawName(f *figure, y, width float64, g reports.Goal) float64 
 		return w.Job == nil || w.Errors.MostlyFails()
 	})
 	if len(jobs) == 1 && jobs[0].Job.Unfinished == 0 && isPositive(jobs[0].Job.Duration) {
-		job := jobs[0].Job
-		add(jobs[0].Name+" takes "+text.About(job.IsProjected, text.Micros.Short(job.Duration)), noteStyle)
+		add(workNote(jobs[0].Name, jobs[0].Job.Duration, jobs[0].Job.IsProjected), noteStyle)
 	}
 	if t.Stretch != nil {
-		add("shown: "+reports.DescribeStretch(t.Stretch), noteStyle)
+		add("shown: "+reports.LocateStretch(t.Stretch), noteStyle)
 	}
 	if len(t.Migrations) == 1 {
 		if m := t.Migrations[0]; m.SeedsCompleted < m.Seeds {
 			add("migration unfinished", noteStyle)
 		} else if isPositive(m.Duration.Mean) {
-			add("migration takes "+text.About(m.IsProjected, text.Micros.Short(m.Duration.Mean)), noteStyle)
+			add(workNote("migration", m.Duration.Mean, m.IsProjected), noteStyle)
 		}
 	}
 	return y
+}
+
+// workNote says how long the named work takes. A projected time leaves no room for the name.
+func workNote(name string, micros float64, isProjected bool) string {
+	if isProjected {
+		return "takes about " + text.Span(micros/1e6)
+	}
+	return name + " takes " + text.Micros.Short(micros)
 }
 
 // runNotes says how the runs differ, so that the one that is drawn does not stand for others that end otherwise.
