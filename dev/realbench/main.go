@@ -25,7 +25,7 @@
 //
 //	make realbench FLAGS='-config memory -server valkey-server'
 //
-// With -config resharding, it times redis-cli --cluster reshard under a light load, and adds a row to resharding.csv.
+// With -config resharding, it times redis-cli --cluster reshard under a light load, and adds rows to resharding.csv.
 //
 //	chrt -f 10 make realbench FLAGS='-config resharding -server valkey-server'
 //

@@ -16,9 +16,18 @@ import (
 	"hotslot/internal/testutil/realserver"
 )
 
-// measureResharding runs resharding.toml with the server's own redis-cli, and appends the time to resharding.csv.
+// measureResharding times one resharding that is mostly handovers of slots, and one that is mostly keys.
 func measureResharding(ctx context.Context, o options) error {
-	path, header := filepath.Join(o.out, "resharding.csv"), []string{"server", "ping_us", "setslot_us", "seconds"}
+	if err := timeResharding(ctx, o, "reshard-small-slots"); err != nil {
+		return err
+	}
+	return timeResharding(ctx, o, "reshard-large-slots")
+}
+
+// timeResharding runs the named scenario with the server's own redis-cli, and appends the time to resharding.csv.
+func timeResharding(ctx context.Context, o options, name string) error {
+	path := filepath.Join(o.out, "resharding.csv")
+	header := []string{"server", "scenario", "ping_us", "setslot_us", "seconds"}
 	if _, err := readRows(path, header); err != nil {
 		return err
 	}
@@ -26,7 +35,7 @@ func measureResharding(ctx context.Context, o options) error {
 	if err != nil {
 		return err
 	}
-	settings, err := measuredSettings("resharding")
+	settings, err := measuredSettings(name)
 	if err != nil {
 		return err
 	}
@@ -44,7 +53,7 @@ func measureResharding(ctx context.Context, o options) error {
 	if err != nil {
 		return err
 	}
-	row := []string{program.Version}
+	row := []string{program.Version, name}
 	// This SETSLOT changes nothing, but makes the server rewrite nodes.conf like any other.
 	for _, command := range []string{"PING", "CLUSTER SETSLOT 0 STABLE"} {
 		roundTrip, err := all.servers[0].medianRoundTrip(command)
