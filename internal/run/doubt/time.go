@@ -2,6 +2,7 @@ package doubt
 
 import (
 	"cmp"
+	"math"
 	"slices"
 	"time"
 
@@ -18,11 +19,11 @@ import (
 // end returns the length of a run in seconds, including its warm-up.
 func (e *Evidence) end() float64 { return (e.Settings.Warmup + e.Settings.Duration).Seconds() }
 
+// usualPeriod is the default duration of a run, in seconds.
+const usualPeriod = 10
+
 // observed returns how long a run must be to show harm that begins at the given time. Both are in seconds.
-func observed(begins float64) float64 {
-	const period = 10 // as in a run of the default duration
-	return begins + period
-}
+func observed(begins float64) float64 { return begins + usualPeriod }
 
 // needsToKeepUp reports whether c rules out an overload.
 func needsToKeepUp(c result.Condition) bool { return c.Caps(metric.Overloaded) && c.IsExceededBy(1) }
@@ -89,18 +90,17 @@ func drainingCredit(e *Evidence, l *Limit) []Finding {
 }
 
 func resyncs(e *Evidence, l *Limit) (all []Finding) {
-	const spare = 1.25 // The replica must also catch up with the writes since its snapshot.
 	q := l.Quantity
+	countsErrors := l.IsUpperBound() && (q.Metric == metric.ErrorsRate || q.Metric == metric.ErrorsCount)
 	for _, sync := range e.Run.Resyncs() {
 		f := Finding{Subject: nodeRef(sync.Name), Effect: result.Marks}
-		f.UntilS = observed(e.end() + float64(spare*sync.LengthS))
+		f.UntilS = observed(e.end() + sync.LengthS)
 		switch {
 		case q.Metric == metric.FullResyncs || q.Metric == metric.PartialResyncs:
 			f.Effect, f.Detail = result.Voids, "start over"
 		case needsToKeepUp(l.Condition) && sync.MayOverflow:
 			f.Detail = "overflow the output buffer and start over forever"
-			f.Remedy = "to judge that, limit full_resyncs"
-		case l.Caps(metric.RecoveryTime, metric.ErrorsRate) && sync.IsUp && e.Settings.CoversReplicaReads(q):
+		case (countsErrors || l.Caps(metric.RecoveryTime)) && sync.IsUp && e.Settings.CoversReplicaReads(q):
 			f.Detail = "make reads fail while the snapshot loads"
 		case q.IsLatency() && l.IsExceededBy(1e6*sync.FillsLinkS):
 			f.Detail = "fill the primary's network link"
@@ -144,10 +144,29 @@ func (e *Evidence) feelsMisses(l *Limit) bool {
 	return l.Quantity.CountsMisses() || origin.Enabled() && l.isExceededByStall(origin.QueryTime.Mean())
 }
 
+// expiringFill finds the keys of origin.fill_time, unless they expire so gradually that l cannot show it.
+func expiringFill(e *Evidence, l *Limit) []Finding {
+	const headroom = 2 // At half of its capacity, the origin has short queues.
+	s, o := e.Settings, &e.Settings.Origin
+	f := Finding{Subject: settingRef("origin.fill_time"), Detail: "together", UntilS: s.LastExpiry()}
+	spread := s.ExpirySpread()
+	if spread > 0 {
+		f.Detail = "over about " + text.Span(spread)
+	}
+	slowMiss := headroom*o.QueryTime.At(math.MaxUint64/100*99) + 2*o.Latency.Mean()
+	if o.LockTTL > 0 {
+		slowMiss += o.PollInterval
+	}
+	feelsMisses := l.Quantity.Metric.Info().NeedsAllKeys || l.isExceededByStall(slowMiss)
+	return findIf(feelsMisses || headroom*s.ReloadTime() > spread, f)
+}
+
 func laterExpiry(e *Evidence, l *Limit) []Finding {
 	s := e.Settings
-	if until := s.ExpiredBy().Seconds(); until > e.end() {
-		return []Finding{{Subject: settingRef("origin.fill_time"), UntilS: until}}
+	if s.ExpiredBy().Seconds() > e.end() {
+		if found := expiringFill(e, l); found != nil {
+			return found
+		}
 	}
 	return e.eachWorkload(func(_ int, w *scenario.Workload) []Finding {
 		at := s.LaterExpiry(w)
@@ -155,7 +174,8 @@ func laterExpiry(e *Evidence, l *Limit) []Finding {
 			return nil
 		}
 		feelsMisses := e.feelsMisses(l) || feelsOverload(l.Condition) && s.MayOverloadOrigin(w)
-		return findIf(feelsMisses, Finding{Effect: result.Marks, UntilS: observed((at + w.Pace().Mean()).Seconds())})
+		until := observed((at + w.Pace().Mean()).Seconds())
+		return findIf(feelsMisses, Finding{Effect: result.Marks, Detail: "together", UntilS: until})
 	})
 }
 
@@ -170,7 +190,7 @@ func laterEviction(e *Evidence, l *Limit) []Finding {
 	name, at := e.Run.Turnover()
 	until := observed(min(at, metric.Horizon.Seconds()))
 	return findIf(e.Settings.CanEvict() && at > e.end() && e.feelsMisses(l),
-		Finding{Subject: nodeRef(name), UntilS: until})
+		Finding{Subject: nodeRef(name), UntilS: until, FirstS: min(until, 2*max(e.Run.FirstFull(), e.end()))})
 }
 
 func expiringPrefill(e *Evidence, l *Limit) []Finding {
@@ -192,8 +212,21 @@ func (l *Limit) showsStall(stall time.Duration, period float64) bool {
 
 func laterSnapshot(e *Evidence, l *Limit) []Finding {
 	interval := e.Settings.Node.SaveInterval().Seconds()
-	isPending := interval > e.Settings.Duration.Seconds() && l.showsStall(e.Run.PendingFork(), interval)
-	return findIf(isPending, Finding{UntilS: observed(e.Settings.Warmup.Seconds() + interval)})
+	// A longer run is judged by its periods, so it must not lose the doubt by diluting the fork.
+	period := min(usualPeriod, e.Settings.Duration.Seconds())
+	var f Finding
+	var longest time.Duration
+	for _, s := range e.Run.PendingSnapshots() {
+		if !l.Quantity.IsOverall() { // The node may serve all of the selected operations.
+			s.Share = 1
+		}
+		if until := observed(s.AtS); l.showsStall(s.Fork, min(interval, period/s.Share)) {
+			f.FirstS, f.UntilS = min(cmp.Or(f.FirstS, until), until), max(f.UntilS, until)
+			longest = max(longest, s.Fork)
+		}
+	}
+	f.Detail = text.Micros.Short(float64(longest.Microseconds()))
+	return findIf(longest > 0, f)
 }
 
 func growingReads(e *Evidence, l *Limit) []Finding {
