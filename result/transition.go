@@ -91,7 +91,7 @@ type Resharding struct {
 	DependsOnLayout bool `json:"depends_on_layout,omitzero"`
 	// Largest is a slot that holds far more data than the others, or nil if none does.
 	Largest *LargeSlot `json:"largest_slot,omitempty"`
-	// Sample is nil if a provider moves the slots, or if the run was too large, overloaded or moved nothing.
+	// Sample is nil if a provider moves the slots, or if the run was too large, overloaded or gave no time.
 	Sample *ReshardingSample `json:"sample,omitempty"`
 }
 
@@ -101,17 +101,19 @@ type LargeSlot struct {
 	Bytes float64 `json:"bytes"` // of memory
 }
 
-// A ReshardingSample is a run in which the first slots of a [Resharding] move off the busiest primary that gives any.
+// A ReshardingSample is the simulation of a [Resharding], of which long ones run only in stretches.
+//
+// Only reviews saved by version 1.0 have IsAtomic, a Pause, or two different Seconds.
 type ReshardingSample struct {
 	IsAtomic  bool `json:"atomic,omitzero"` // it uses atomic slot migration
 	BatchSize int  `json:"batch_size"`      // keys per MIGRATE or, if atomic, slots per command
-	Slots     int  `json:"slots"`           // that have moved in the run
+	Slots     int  `json:"slots"`           // that the runs cover
 	// Seconds is the range of the estimated time for the whole resharding, with one migration at a time.
 	Seconds [2]float64 `json:"estimated_s"`
 
 	// Check is what clients see while the slots move. Its load is half of today's if that saturates the cluster.
 	Check     *Check  `json:"run"`
-	Redirects float64 `json:"redirects_per_s"`   // MOVED and ASK replies, at the pace of the whole resharding
+	Redirects float64 `json:"redirects_per_s"`   // MOVED and ASK replies
 	Stall     float64 `json:"stall_us"`          // longest time for which the migration blocked the source
 	Pause     float64 `json:"pause_us,omitzero"` // longest pause of writes
 }

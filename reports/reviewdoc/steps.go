@@ -341,6 +341,8 @@ func whileResharding(r *result.Resharding, missesAnyway bool) []string {
 	verdict := "The SLO holds at " + sampleLoad(s) + "."
 	if !c.SLO.IsMet() && missesAnyway && c.Load == 1 {
 		verdict = "Today's cluster is past its limits with or without the resharding."
+	} else if c.SLO.CannotTell() {
+		verdict = "We saw no miss at " + sampleLoad(s) + ", but " + c.SLO.Gaps()[0].Message + "."
 	} else if !c.SLO.IsMet() {
 		verdict = "At " + sampleLoad(s) + ", " + describeRun(c) + ", so reshard when traffic is low."
 	}

@@ -119,3 +119,12 @@ func TestReshardingIsNotBlamedForAnExistingMiss(t *testing.T) {
 		}
 	}
 }
+
+func TestReshardingIsNotBlamedForAShortRun(t *testing.T) {
+	doubt := result.Doubt{Root: result.TimeRoot, Effect: result.Voids, Message: "the run ends too early"}
+	open := &result.Check{Load: 1, SLO: result.SLO{Verdict: result.Inconclusive, Doubts: result.Doubts{doubt}}}
+	got := whileResharding(&result.Resharding{Sample: &result.ReshardingSample{Check: open}}, false)[0]
+	if want := "We saw no miss at the peak load, but the run ends too early."; got != want {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}

@@ -195,9 +195,6 @@ func (p *planner) describeSlots(ctx context.Context, out *result.TransitionStep,
 	if bytes := data.bytes[slot]; bytes > max(noticeable, timesTheMean*r.Bytes/float64(r.Slots)) {
 		r.Largest = &result.LargeSlot{Slot: int(slot), Bytes: bytes}
 	}
-	r.Sample, err = p.sample(ctx, before, data)
-	if r.Sample != nil && r.Sample.IsAtomic { // Its commands take ranges.
-		out.SlotRanges = scenario.SlotLists(l.after, l.primaries)
-	}
+	r.Sample, err = p.sample(ctx, before)
 	return err
 }

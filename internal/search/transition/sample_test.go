@@ -34,18 +34,16 @@ func sampleOf(t *testing.T, set ...string) *result.Resharding {
 // The estimate must be within 15% of a simulation of the whole resharding, with every key.
 func TestEstimate(t *testing.T) {
 	tier.Slow(t)
-	const atomic = `cluster.version=valkey-9 workload.app.value_size=10KB slo=["p99<1s"]`
 	for _, test := range []struct {
 		name, set string
-		full      string  // if the full run needs other settings
-		polling   float64 // seconds by which the tool's polling can differ: 100 ms for each of three tasks
+		full      string // if the full run needs other settings
 	}{
 		{name: "few keys", set: "workload.app.count=50000 network.latency=500us workload.app.rate=100/s"},
 		// A slot has 30.5 keys, or 3.5 batches. Its 3 + 4 + 3 × 3.5 round trips take 200 µs each, so the 4,096 slots
 		// take 14 s and the time of the commands.
 		{name: "small keys"},
 		{name: "few large keys", set: "workload.app.count=20000 workload.app.value_size=200KB"},
-		{name: "atomic", set: atomic, full: atomic + " event.all.tool=atomic", polling: 0.3},
+		{name: "version with atomic migration", set: "cluster.version=valkey-9 workload.app.count=50000"},
 		{name: "extra data", set: "workload.app.count=1000 cluster.extra_data=550MB",
 			full: "workload.app.count=501000"},
 		{name: "more keys than the sample has", set: "workload.app.count=3000000"},
@@ -59,7 +57,7 @@ func TestEstimate(t *testing.T) {
 			m := run(t, reshardable+scaleOut, strings.Fields(long+test.full)...).Migrations[0]
 			want, got := m.Duration.Mean/1e6, r.Sample.Seconds
 			t.Logf("estimated %.3g s from %d slots; all take %.3g s", got, r.Sample.Slots, want)
-			tolerance := 0.15 + test.polling/want
+			const tolerance = 0.15
 			if m.SeedsCompleted == 0 || !near(got[0], want, tolerance) || !near(got[1], want, tolerance) {
 				t.Errorf("estimated %.3g s, but the whole resharding takes %.3g s", got, want)
 			}
@@ -97,12 +95,23 @@ func TestSampleIsAPlainRun(t *testing.T) {
 	}
 }
 
-// The source of an atomic migration pauses writes until it has deleted the keys.
-func TestSmallerTasks(t *testing.T) {
+// The key is in slot 11298, which moves long after the first run has ended.
+func TestLateBigKey(t *testing.T) {
 	tier.Slow(t)
-	s := sampleOf(t, "cluster.version=valkey-9").Sample
-	if !s.IsAtomic || s.BatchSize > 200 || s.Pause > 5000 || !s.Check.SLO.IsMet() {
-		t.Errorf("got %+v with a P99 of %v µs", s, s.Check.P99)
+	const big = `workload.big = { kind = "keys", keys = "{d}:index", type = "hash", elements = 100_000, rate = "5/s",
+		mix = { hget = 1 } }`
+	got := plan(t, request(t, parse(t, reshardable+big, "workload.app.count=20000"), "cluster.primaries=4"))
+	if s := got.Steps[0].Resharding.Sample; s == nil || s.Check.SLO.Verdict != result.Fail || s.Stall < 50e3 {
+		t.Errorf("got %+v, want a long stall and a miss", s)
+	}
+}
+
+// Two primaries take 1,000 slots each. A slot without keys takes six round trips of 2 ms.
+func TestExactSlots(t *testing.T) {
+	s := parse(t, reshardable, "workload.app.count=100", "network.latency=1ms")
+	got := plan(t, request(t, s, `cluster.slots=["0-6460", "6461-9922", "9923-16383"]`)).Steps[0].Resharding.Sample
+	if got == nil || got.Slots != 2000 || !near(got.Seconds[0], 24, 0.1) {
+		t.Errorf("got %+v, want 2,000 slots in 24 s", got)
 	}
 }
 

@@ -2,8 +2,8 @@
 //
 // It divides the differences between the two into steps, and orders those so that today's data and today's load fit
 // after each. The usual order adds resources before it takes any away, and a short run checks every state on the way.
-// Where slots move in a way that the simulator models, a plain run moves some of them, and the time for all is
-// estimated from that. A provider's own procedures are not simulated.
+// Where slots move in a way that the simulator models, plain runs give the time that this takes, and what clients
+// notice. A provider's own procedures are not simulated.
 package transition
 
 import (
