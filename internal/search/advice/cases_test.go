@@ -428,7 +428,7 @@ client = { timeout = "1s", retries = 2, retry_on = ["TIMEOUT"] }
 workload.w = { kind = "keys", keys = "k:%d", count = 200, workers = 10, think_time = "100ms" }
 event.e = { at = "2s", do = "crash-host", node = "primary 0" }`,
 	},
-	"large migration batches": {works: "gentler-migration", file: `duration = "2s"
+	"large migration batches": {works: "gentler-migration smaller-migration-batches", file: `duration = "2s"
 slo = ["max < 20ms"]
 workload.w = { kind = "keys", keys = "{a}:%d", count = 1000, value_size = "200KB", rate = "200/s" }
 event.e = { at = "1200ms", do = "move-slots", key = "{a}", node = "primary 1", batch_size = 1000 }`},

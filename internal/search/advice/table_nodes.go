@@ -316,6 +316,18 @@ var migrationMitigations = []mitigation{{
 		})
 	},
 }, {
+	name:     "smaller-migration-batches",
+	relieves: resources{resource.Resharding, resource.Link, resource.NodeStalls},
+	when:     "slots are migrated key by key, in batches of more than 100 keys",
+	change:   "migrate fewer keys per MIGRATE command",
+	tradeOff: "the migration takes longer",
+	apply: func(p *problem) edit {
+		size := int(p.scaled(100, 0.5))
+		return p.eachEvent(func(e *fault.Event) edit {
+			return set("batch_size", size).onlyIf(migratesKeys(e) && e.Tool.Batch > 100)
+		}).describe("migrate %d keys per MIGRATE command (--cluster-pipeline)", size)
+	},
+}, {
 	name:     "parallel-migration",
 	relieves: resources{resource.Resharding},
 	when:     "several slots are migrated key by key, and the version has no atomic migration",
