@@ -39,7 +39,7 @@ func Advice(a *result.Advice, withDetails bool) *doc.Document {
 	noted := slices.DeleteFunc(r.Ordered(), func(s *result.Strategy) bool {
 		return s != &r.Strategies[0] && s.SLO.Needs().DurationS == 0
 	})
-	d.Add(doc.Block{Lines: noteLines(r, noted)})
+	d.Add(doc.Block{Lines: append(noteLines(r, noted), untestedLines(a)...)})
 	for _, m := range a.Mitigations {
 		if m.Recommended && !isDrastic(a, m) || m.Name == a.Stopgap {
 			d.Add(codeBlocks(a.Provider, m)...)
@@ -65,11 +65,33 @@ func Shortlist(a *result.Advice) *result.Result {
 		s := a.Result.Strategy(m.Name)
 		isRunnerUp := r.Decision != nil && r.Decision.RunnerUp == m.Name
 		isOpen := s.SLO.Needs().DurationS > 0 && couldBeat(s, lead)
-		if m.Recommended || isRunnerUp || isOpen || m.Name == a.Stopgap {
+		if m.Recommended || m.Name == a.Stopgap || (isRunnerUp || isOpen) && !s.LeavesUnfinished(&r.Strategies[0]) {
 			r.Strategies, r.Order = append(r.Strategies, *s), append(r.Order, m.Name)
 		}
 	}
 	return &r
+}
+
+// untestedLines names the options for a long migration that did not fit in a run.
+func untestedLines(a *result.Advice) []doc.Line {
+	original := &a.Result.Strategies[0]
+	if !original.HasProjectedMigration() {
+		return nil
+	}
+	var all messageGroups
+	for _, m := range a.Mitigations {
+		switch s := a.Result.Strategy(m.Name); {
+		case !s.LeavesUnfinished(original):
+		case s.SLO.Verdict == result.Fail:
+			all.add(m.Name, "the migration does not end within the run, but already misses "+listDeciding(&s.SLO))
+		default:
+			all.add(m.Name, listDeciding(&s.SLO))
+		}
+	}
+	for _, name := range a.Stopped {
+		all.add(name, "it is too much work to simulate")
+	}
+	return all.lines("NOT TESTED")
 }
 
 // couldBeat reports whether s would be preferable to lead, which may be nil, if it met the SLO.
@@ -110,10 +132,10 @@ func adviceDetails(a *result.Advice) []doc.Block {
 	return all
 }
 
-// adviceSLOLines returns the SLO, and the events that the runs did not reach.
+// adviceSLOLines returns the SLO, the work that is projected, and the events that the runs did not reach.
 func adviceSLOLines(r *result.Result) []doc.Line {
 	original := &result.Result{Strategies: r.Strategies[:1]}
-	return slices.Concat(sloLines(r), doubtLines(r.Ordered()),
+	return slices.Concat(sloLines(r), projectedLines(r.Ordered()), doubtLines(r.Ordered()),
 		findingLines(original, rule.MissedEvent, "NOT TESTED"))
 }
 

@@ -2,6 +2,7 @@ package result
 
 import (
 	"cmp"
+	"slices"
 
 	"hotslot/internal/metric"
 )
@@ -39,6 +40,19 @@ func (s *Strategy) ProjectedWork() (names []string) {
 		}
 	}
 	return names
+}
+
+// HasProjectedMigration reports whether any migration of s has [Migration.IsProjected].
+func (s *Strategy) HasProjectedMigration() bool {
+	return slices.ContainsFunc(s.Migrations, func(m Migration) bool { return m.IsProjected })
+}
+
+// LeavesUnfinished reports whether s neither finishes nor projects a migration that other projects, as happens to a
+// long atomic one. Its figures then cover less of the work.
+func (s *Strategy) LeavesUnfinished(other *Strategy) bool {
+	return slices.ContainsFunc(other.Migrations, func(m Migration) bool {
+		return m.IsProjected && s.SLO.Doubts.Has(UnfinishedEvent, Ref{Kind: EventRef, Name: m.Event})
+	})
 }
 
 // A Timing says how the time of some work was obtained.

@@ -64,7 +64,7 @@ func (b *Baseline) Assess(s *result.Strategy) {
 	if len(s.OtherQuestion) == 0 {
 		s.OtherQuestion = comparison{s, b.strategy}.skippedMigration()
 	}
-	s.Improves = canWin(s.OtherQuestion, s.Caveats) && b.Improves(s, b.strategy)
+	s.Improves = canWin(s.OtherQuestion, s.Caveats) && !s.LeavesUnfinished(b.strategy) && b.Improves(s, b.strategy)
 }
 
 // canWin reports whether a strategy can be the answer. It cannot if it answers another question, contradicts the

@@ -416,3 +416,25 @@ func TestIndicatorsExist(t *testing.T) {
 		}
 	}
 }
+
+func TestUnfinishedMigrationIsNoImprovement(t *testing.T) {
+	missing := func(distance float64) *result.Strategy {
+		s := &result.Strategy{Seeds: 1, SLO: result.SLO{Verdict: result.Fail, Distance: distance}}
+		s.Throughput = result.One(1000)
+		limit := result.Threshold{Verdict: result.Fail, Limit: 1000, Value: result.Number(1000 * distance)}
+		limit.Condition = result.Condition{Quantity: result.Quantity{Metric: metric.P99}, Op: "<", Low: 1000}
+		limit.Values = []float64{1000 * distance}
+		s.SLO.Thresholds = []result.Threshold{limit}
+		return s
+	}
+	base, finished, unfinished := missing(100), missing(2), missing(2)
+	base.Migrations = []result.Migration{{Event: "grow", IsProjected: true}}
+	grow := result.Ref{Kind: result.EventRef, Name: "grow"}
+	unfinished.SLO.Doubts = result.Doubts{{Kind: result.UnfinishedEvent, Subjects: []result.Ref{grow}}}
+	b := NewBaseline(base)
+	b.Assess(finished)
+	b.Assess(unfinished)
+	if !finished.Improves || unfinished.Improves {
+		t.Errorf("Improves is %v if the migration ends, and %v if it does not", finished.Improves, unfinished.Improves)
+	}
+}

@@ -44,12 +44,13 @@ func (r run) rate(workload string) float64 {
 
 // An outcome is what a formula says about a run.
 type outcome struct {
-	p99       time.Duration
-	laterP99  time.Duration // in the periods that a rerun adds, if it differs
-	isStorm   bool          // it exceeds any budget
-	errorRate float64
-	finding   result.Rule   // reported if the run misses the SLO; may be empty
-	fault     *result.Fault // the recovery from its events
+	p99        time.Duration
+	laterP99   time.Duration // in the periods that a rerun adds, if it differs
+	isStorm    bool          // it exceeds any budget
+	errorRate  float64
+	finding    result.Rule   // reported if the run misses the SLO; may be empty
+	fault      *result.Fault // the recovery from its events
+	migrations []result.Migration
 }
 
 func (f formula) lab() *lab.Lab { return lab.New(lab.Options{Simulate: f.simulate}) }
@@ -69,6 +70,7 @@ func (f formula) simulate(ctx context.Context, s *scenario.Scenario, with experi
 	st.Latency.P99 = result.One(float64(o.p99.Microseconds()))
 	st.Errors.Rate = o.errorRate
 	st.Accounting.Fault = o.fault
+	st.Migrations = o.migrations
 	st.Cost.Machines = settings.Cluster.Primaries * (1 + settings.Cluster.Replicas.Max())
 	st.Nodes = make([]result.Node, st.Cost.Machines)
 	for _, w := range settings.Workloads {

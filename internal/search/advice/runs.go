@@ -25,16 +25,23 @@ type control struct {
 	trial      lab.Trial
 	operations float64 // of each seed, as the lab estimates them
 	events     float64 // of each seed
+	projects   bool    // it also simulates stretches of long work, which those two leave out
 }
 
 func newControl(t lab.Trial, r *result.Result, o objective) *control {
 	seeds := float64(t.Seeds)
-	return &control{o, t, t.Operations() / seeds, float64(r.Simulated.Events) / seeds}
+	return &control{o, t, t.Operations() / seeds, float64(r.Simulated.Events) / seeds,
+		r.Strategies[0].ProjectedWork() != nil}
 }
 
 // cost returns the work of c in operations, including that of a storm of connections or gossip.
 func (c *control) cost() float64 {
-	return max(c.operations, c.events/eventsPerOperation) * float64(c.trial.Seeds)
+	cost := max(c.operations, c.events/eventsPerOperation)
+	if c.projects {
+		const factor, setup = 2, 300e3 // Each stretch builds its own cluster, which takes about a second in all.
+		cost = float64(factor*cost) + setup
+	}
+	return cost * float64(c.trial.Seeds)
 }
 
 // limited returns t, a variation of c, with a budget. A run that takes many times the work that its settings explain

@@ -20,8 +20,11 @@ const (
 func (a *advisor) isScreened() bool { return a.first != a.plain }
 
 // screenIfLong makes the options and the suspects run on the screen, if that saves much of a long time.
+//
+// The screen cannot compare ways to make a long migration: it sees only the start, where one that has yet to move
+// anything does best.
 func (a *advisor) screenIfLong() error {
-	if a.plain.cost() <= shortScenario {
+	if a.plain.cost() <= shortScenario || a.original.Result.HasProjectedMigration() {
 		return nil
 	}
 	if err := a.chooseScreen(); err != nil {

@@ -41,6 +41,31 @@ func TestOnlyTheLeaderGetsAPlainRun(t *testing.T) {
 	}
 }
 
+func TestLongMigrationIsNotScreened(t *testing.T) {
+	f := formula(func(r run) outcome {
+		o := fastIf(r.Node.IOThreads > 1 || r.Cluster.Primaries > 3, rule.Load)
+		o.migrations = []result.Migration{{Event: "grow", IsProjected: r.isPlain()}}
+		return o
+	})
+	checkFacts(t, adviceFacts(f.find(t, longWrites)), "Has: tried more-primaries pass\nLacks: screened .*")
+}
+
+func TestStretchesCountAgainstTheBudget(t *testing.T) {
+	notTried := func(isProjected bool) int {
+		f := formula(func(run) outcome {
+			return outcome{p99: sec, migrations: []result.Migration{{Event: "grow", IsProjected: isProjected}}}
+		})
+		a, err := Find(t.Context(), f.lab(), reading(writes).load(t), nil)
+		if err != nil {
+			t.Fatal(err)
+		}
+		return len(a.NotTried)
+	}
+	if with, without := notTried(true), notTried(false); with <= without {
+		t.Errorf("%d settings are left out with stretches, and %d without", with, without)
+	}
+}
+
 func TestScreenSuppliesNoVerdict(t *testing.T) {
 	f := formula(func(r run) outcome {
 		return fastIf(r.Node.IOThreads > 1 && !r.isPlain() || r.Cluster.Primaries > 3, rule.Load)
