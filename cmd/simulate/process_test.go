@@ -39,7 +39,10 @@ func BenchmarkProduction(b *testing.B) {
 // times as much, which should take at most twice that.
 func BenchmarkProductionLongWork(b *testing.B) {
 	for _, size := range []string{"60GB", "600GB"} {
-		b.Run(size, func(b *testing.B) { measureProcess(b, "six-to-eight-shards", "workload.sessions.total_size="+size) })
+		b.Run(
+			size,
+			func(b *testing.B) { measureProcess(b, "six-to-eight-shards", "workload.sessions.total_size="+size) },
+		)
 	}
 }
 

@@ -30,6 +30,15 @@ import (
 // MaxRestoredKeys is the largest key space that a run simulates in place of its sample. It takes 2 to 5 GB.
 const MaxRestoredKeys = 50_000_000
 
+// MostKeys returns the largest key space that s simulates in place of a sample that would only mark its verdict. That is
+// less if slots move, because every stretch of a migration sets up its keys again.
+func (s *Settings) MostKeys() int {
+	if slices.ContainsFunc(s.Events, fault.Event.MovesSlots) {
+		return MaxRestoredKeys / 10
+	}
+	return MaxRestoredKeys
+}
+
 // SampleAbove samples each key space that has more than the given number of keys.
 func (s *Settings) SampleAbove(keys int) {
 	for _, family := range workloads.Families(s.specs()) {
@@ -80,7 +89,10 @@ func (s *Settings) restoreKeys(wantsAll bool) {
 		if !wantsAll && distortion == Undistorted {
 			continue
 		}
-		isRestored := s.restore(&r)
+		isRestored := false
+		if wantsAll || distortion == DistortsLoad || r.Numbers() <= s.MostKeys() {
+			isRestored = s.restore(&r)
+		}
 		for _, u := range r.Users {
 			if w := &s.Workloads[u.Index]; !isRestored {
 				w.Distortion = max(w.Distortion, distortion)

@@ -245,6 +245,11 @@ func (ns *nodeStats) machines() int {
 func (ns *nodeStats) started() int {
 	nodes := ns.cl.Shape.InitialNodes()
 	added := map[slots.Owner]bool{}
+	for id := range ns.cl.Nodes {
+		if ns.cl.Shape.HasJoined(id) {
+			added[slots.Owner(id)] = true
+		}
+	}
 	for _, e := range ns.cl.Timeline.Events {
 		if e.Kind == wire.EventRestart && int(e.Node) >= nodes && int(e.Node) < len(ns.cl.Nodes) {
 			added[e.Node] = true

@@ -554,8 +554,18 @@ func detectSlowJobs(p *pass) {
 		if !overruns && !missesLimit || timely == 0 {
 			continue
 		}
-		f := p.report(result.Minor, refs(p.workloadRef(i)), "the job %s takes %s%s", w.Spec.Name,
-			either(job.Unfinished > 0, "more than ", either(job.IsProjected, "about ", "")), duration("duration", job.Duration)).
+		f := p.report(
+			result.Minor,
+			refs(p.workloadRef(i)),
+			"the job %s takes %s%s",
+			w.Spec.Name,
+			either(
+				job.Unfinished > 0,
+				"more than ",
+				either(job.IsProjected, "about ", ""),
+			),
+			duration("duration", job.Duration),
+		).
 			add(w.Spec.Workers > 0, " with %s and %s per round trip", count("workers", w.Spec.Workers, "worker"),
 				count("keys", w.Spec.Pipeline*w.Spec.BatchSize(), "key")).
 			add(!w.Spec.Pace().IsZero(), " (paced to last %s)", w.Spec.Pace().Mean()).

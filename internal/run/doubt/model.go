@@ -21,7 +21,7 @@ func distortingSamples(e *Evidence, l *Limit) (all []Finding) {
 	isMain := !l.IsDefault || l.Quantity.IsLatency() // The other defaults would only repeat the doubt.
 	isTooLight := isMain && l.Verdict != result.Fail && s.Distorted(scenario.DistortsLoad) != nil
 	for _, name := range s.Distorted(scenario.DistortsHits) {
-		f := Finding{Subject: workloadRef(name)}
+		f := Finding{Subject: workloadRef(name), Detail: text.Compact.Short(float64(s.MostKeys()))}
 		if !isTooLight && !s.LacksKeysFor(l.Quantity) {
 			if s.IgnoresSample(s.Workload(name)) {
 				continue

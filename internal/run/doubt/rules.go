@@ -4,8 +4,6 @@ import (
 	"slices"
 
 	"hotslot/internal/metric"
-	"hotslot/internal/scenario"
-	"hotslot/internal/text"
 	"hotslot/result"
 )
 
@@ -47,8 +45,7 @@ var rules = []Rule{
 			"keys, and the sample does not lighten the load.",
 		message: "only a sample of the keys of {subjects} fits, so misses, cache hits and the load that depends on " +
 			"them can be far off",
-		remedy: "divide the keys, the rates and the primaries until there are at most " +
-			text.Compact.Short(scenario.MaxRestoredKeys) + " keys",
+		remedy: "divide the keys, the rates and the primaries until there are at most {details} keys",
 		Limits: anyLimit, detect: distortingSamples, concernsMiss: true,
 	},
 	{

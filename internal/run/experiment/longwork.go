@@ -129,7 +129,8 @@ func (m measured) mayProject(work result.Ref) bool {
 // place. It returns m if that does not apply, or if the wait may matter.
 func skipJoining(ctx context.Context, m measured, seed uint64, limits []result.Condition, o Options) (measured, error) {
 	event, start := stretch.AfterJoining(m.Run)
-	if start == nil || !m.mayProject(event) || !m.spec.strategy.Settings.IsSteadyApartFrom(event) || m.FallsBehind() {
+	isSteady := m.spec.strategy.Settings.IsSteadyApartFrom(event)
+	if start == nil || m.spec.longWork == leaveUnfinished || !isSteady || m.FallsBehind() {
 		return m, nil
 	}
 	spec := *m.spec

@@ -108,8 +108,12 @@ func (j *job) usesUpCredit(cl *cluster.Cluster, took time.Duration) bool {
 // stretchAt returns the stretch that starts when the given share of a round is done, if a round takes the given time.
 func (j *job) stretchAt(part result.WorkPart, done float64, whole time.Duration) *Stretch {
 	return &Stretch{
-		Stretch:    result.Stretch{Of: j.Subject(), Part: part, Done: done},
-		Start:      &cluster.JobProgress{Workload: j.index, Done: uint64(done * j.sampledOps()), Took: scale(whole, done)},
+		Stretch: result.Stretch{Of: j.Subject(), Part: part, Done: done},
+		Start: &cluster.JobProgress{
+			Workload: j.index,
+			Done:     uint64(done * j.sampledOps()),
+			Took:     scale(whole, done),
+		},
 		IsComplete: func(r *collect.Run) bool { return j.timeAtPaceOf(r.Cluster()) > 0 },
 	}
 }

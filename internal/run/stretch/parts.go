@@ -38,7 +38,9 @@ func newTraffic(r *collect.Run) *traffic {
 	cl, t := r.Cluster(), &traffic{workloads: map[string]*spread{}}
 	for slot, usage := range cl.Meter.Slots() {
 		t.commands[slot] = float64(usage.Commands)
-		t.cpu[slot] = (usage.Work + scale(cl.Meter.RequestCost, t.commands[slot])).Seconds() / collect.MeasuredSeconds(cl)
+		t.cpu[slot] = (usage.Work + scale(cl.Meter.RequestCost, t.commands[slot])).Seconds() / collect.MeasuredSeconds(
+			cl,
+		)
 	}
 	t.commands.normalize()
 	for _, w := range r.Workloads() {

@@ -38,7 +38,13 @@ type workCase struct {
 func (c workCase) check(t *testing.T, base string) *result.Strategy {
 	s := run(t, base+c.text, strings.FieldsFunc(c.set, func(r rune) bool { return r == ';' })...)
 	if s.SLO.Verdict != c.verdict {
-		t.Errorf("got %s, want %s; misses %+v, doubts %+v", s.SLO.Verdict, c.verdict, s.SLO.With(result.Fail), s.SLO.Doubts)
+		t.Errorf(
+			"got %s, want %s; misses %+v, doubts %+v",
+			s.SLO.Verdict,
+			c.verdict,
+			s.SLO.With(result.Fail),
+			s.SLO.Doubts,
+		)
 	}
 	if got := cmp.Or(s.Stretch, new(result.Stretch)).Part; got != c.shown && c.verdict == result.Fail {
 		t.Errorf("the result shows the part %q, want %q", got, c.shown)
@@ -108,7 +114,10 @@ func TestResharding(t *testing.T) {
 }
 
 func TestEventAfterTheEndCountsAsTested(t *testing.T) {
-	s := run(t, scaleOut+`event.stall = { after = "migration-done", do = "stall", node = "added 0", block_time = "1ms" }`)
+	s := run(
+		t,
+		scaleOut+`event.stall = { after = "migration-done", do = "stall", node = "added 0", block_time = "1ms" }`,
+	)
 	if d := s.Diagnostic(result.Info, rule.MissedEvent); d != nil || !s.SLO.IsMet() {
 		t.Errorf("got %s with %+v, want a plain pass", s.SLO.Verdict, d)
 	}
@@ -117,6 +126,24 @@ func TestEventAfterTheEndCountsAsTested(t *testing.T) {
 func TestHalfMovedSlotHasNoMisplacedKeys(t *testing.T) {
 	if s := run(t, scaleOut, "cluster.extra_data=60GB"); len(s.MisplacedKeys) > 0 {
 		t.Errorf("got %+v", s.MisplacedKeys)
+	}
+}
+
+func TestNodesThatStartInTheClusterAreCounted(t *testing.T) {
+	if s := run(t, scaleOut, "duration=1s"); s.Cost.Machines != 4 {
+		t.Errorf("got %v machines, want 4", s.Cost.Machines)
+	}
+}
+
+func TestLargeCacheStaysSampled(t *testing.T) {
+	set := []string{"workload.w.count=30000000", "workload.w.popularity=zipf(0.9)", "node.maxmemory=1GB",
+		"node.maxmemory_policy=allkeys-lru"}
+	s, err := scenario.Parse("long.toml", []byte(scaleOut), scenario.Options{Set: set})
+	if err != nil {
+		t.Fatal(err)
+	}
+	if got := s.Strategies[0].Settings.Distorted(scenario.DistortsHits); len(got) != 1 {
+		t.Errorf("the workloads %v have a sample in doubt, want w", got)
 	}
 }
 
@@ -151,13 +178,21 @@ func TestJob(t *testing.T) {
 		{name: "purges", set: purges, verdict: result.Fail, shown: result.LastPart},
 		{name: "purges keys that come back", set: purges + "workload.job.rate_limit=50/s", verdict: result.Pass,
 			text: `origin = { query_time = "100us", concurrency = 10 }`},
-		{name: "big key", set: "workload.job.command=del", verdict: result.Fail, shown: result.BigKeyPart,
-			text: `workload.big = { kind = "keys", keys = "k:70000", type = "set", elements = 2_000_000, rate = "0/s" }`},
+		{
+			name:    "big key",
+			set:     "workload.job.command=del",
+			verdict: result.Fail,
+			shown:   result.BigKeyPart,
+			text:    `workload.big = { kind = "keys", keys = "k:70000", type = "set", elements = 2_000_000, rate = "0/s" }`,
+		},
 		// Each node takes in about 15 MB/s, so its credit lasts for a minute.
 		{name: "uses up burst credit", verdict: result.Inconclusive, set: "workload.job.keys=new:%d;" +
 			"workload.job.value_size=100KB;network.node_bandwidth=5MB/s;network.node_burst={bandwidth='1GB/s',credit='600MB'}"},
-		{name: "spike", verdict: result.Inconclusive,
-			text: `workload.spike = { kind = "burst", keys = "s:%d", count = 100, size = 6000, over = "60s", every = "24h" }`},
+		{
+			name:    "spike",
+			verdict: result.Inconclusive,
+			text:    `workload.spike = { kind = "burst", keys = "s:%d", count = 100, size = 6000, over = "60s", every = "24h" }`,
+		},
 	})
 }
 
