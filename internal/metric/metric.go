@@ -72,7 +72,7 @@ type Combination uint8
 // Values of Combination.
 const (
 	Worst    Combination = iota // it is that of the worst stretch
-	Averaged                    // likewise, unless its window is the work itself, which then dilutes its ordinary stretches
+	Averaged                    // likewise, unless its window is the work itself
 	Summed                      // it is a count that grows for as long as the work lasts
 	Final                       // it describes the state at the end
 	Recorded                    // the reported run has it, once it knows the projected time and totals

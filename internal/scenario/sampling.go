@@ -30,8 +30,8 @@ import (
 // MaxRestoredKeys is the largest key space that a run simulates in place of its sample. It takes 2 to 5 GB.
 const MaxRestoredKeys = 50_000_000
 
-// MostKeys returns the largest key space that s simulates in place of a sample that would only mark its verdict. That is
-// less if slots move, because every stretch of a migration sets up its keys again.
+// MostKeys returns the largest key space that s simulates in place of a sample that would only mark its verdict. That
+// is less if slots move, because every stretch of a migration sets up its keys again.
 func (s *Settings) MostKeys() int {
 	if slices.ContainsFunc(s.Events, fault.Event.MovesSlots) {
 		return MaxRestoredKeys / 10

@@ -193,7 +193,7 @@ func hasPeriods(c result.Condition) bool {
 	return !c.Quantity.HasWindow() && info.AcceptsWindow() && !info.RepeatsRun()
 }
 
-// laterLimits repeats the limits that are in doubt about strategy i, and those on counts, for each later period of a run
+// laterLimits repeats the limits that are in doubt about strategy i, and those on counts, for each period of a run
 // with duration d. The last periods, where the harm is expected, are as long as the original run, so that they dilute
 // it no more. Earlier ones are longer if there would be too many, and then do not suit a count.
 func (s *settler) laterLimits(i int, d time.Duration) (all []threshold.Threshold) {

@@ -159,7 +159,8 @@ const backfill = `duration = "2s"
 slo = ["p99 < 5ms"]
 network.latency = "1ms"
 workload.api = { kind = "keys", keys = "k:%d", count = 90_000, rate = "1k/s", mix = { get = 1 } }
-workload.job = { kind = "burst", keys = "k:%d", count = 90_000, command = "set", size = 90_000, every = "24h", workers = 1 }
+workload.job = { kind = "burst", keys = "k:%d", count = 90_000, command = "set", size = 90_000,
+	every = "24h", workers = 1 }
 `
 
 func TestJob(t *testing.T) {
@@ -183,15 +184,18 @@ func TestJob(t *testing.T) {
 			set:     "workload.job.command=del",
 			verdict: result.Fail,
 			shown:   result.BigKeyPart,
-			text:    `workload.big = { kind = "keys", keys = "k:70000", type = "set", elements = 2_000_000, rate = "0/s" }`,
+			text:    `workload.big = { kind = "keys", keys = "k:70000", type = "set",
+				elements = 2_000_000, rate = "0/s" }`,
 		},
 		// Each node takes in about 15 MB/s, so its credit lasts for a minute.
 		{name: "uses up burst credit", verdict: result.Inconclusive, set: "workload.job.keys=new:%d;" +
-			"workload.job.value_size=100KB;network.node_bandwidth=5MB/s;network.node_burst={bandwidth='1GB/s',credit='600MB'}"},
+			"workload.job.value_size=100KB;network.node_bandwidth=5MB/s;" +
+			"network.node_burst={bandwidth='1GB/s',credit='600MB'}"},
 		{
 			name:    "spike",
 			verdict: result.Inconclusive,
-			text:    `workload.spike = { kind = "burst", keys = "s:%d", count = 100, size = 6000, over = "60s", every = "24h" }`,
+			text:    `workload.spike = { kind = "burst", keys = "s:%d", count = 100, size = 6000,
+				over = "60s", every = "24h" }`,
 		},
 	})
 }
