@@ -53,7 +53,7 @@ func (r *Run) PendingEvents() (all []Pending) {
 // PendingRounds returns the jobs of which no whole round follows the last rise of the load. A job that repeats is
 // bound to meet the final load, however it is timed.
 func (r *Run) PendingRounds() (all []Pending) {
-	rise := r.lastRise()
+	rise := r.LastRise()
 	for i := range r.clients.workloads {
 		all = append(all, r.laterRound(i, rise)...)
 	}
@@ -107,8 +107,8 @@ func (r *Run) laterRound(i int, rise sim.Time) []Pending {
 	return []Pending{u}
 }
 
-// lastRise returns the time from which every workload has at least its final rate, up to the end of the run.
-func (r *Run) lastRise() (last sim.Time) {
+// LastRise returns the time from which every workload has at least its final rate, up to the end of the run.
+func (r *Run) LastRise() (last sim.Time) {
 	for _, w := range r.clients.workloads {
 		last = max(last, w.Spec.ReachesFinalRateAt())
 	}

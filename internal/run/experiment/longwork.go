@@ -211,8 +211,10 @@ func (p *projector) specFor(w stretch.Work, s *stretch.Stretch, length time.Dura
 			if isShort {
 				begin = sim.Time(settings.Warmup)
 			}
-			begin = max(begin, sim.Time(settings.Warmup))
-			e.When = fault.When{At: begin} // An alert that has started the work may no longer fire.
+			begin = max(begin, sim.Time(settings.Warmup), p.first.LastRise()) // The rest of it has the final load.
+			e.When = fault.When{
+				At: begin,
+			} // An alert that has started the work may no longer fire.
 		}
 	}
 	if s.Part == result.TypicalPart { // The time before the work would dilute it.

@@ -90,6 +90,9 @@ func TestResharding(t *testing.T) {
 		{name: "still joining", set: "duration=1s", verdict: result.Pass, seconds: 90},
 		{name: "pauses", set: "event.grow.pause=100ms", verdict: result.Pass, seconds: 500},
 		{name: "too slow", set: "slo=['migration.duration < 60s']", verdict: result.Fail},
+		// Nearly all of the migration is at the higher rate, but only the last second of the first run is.
+		{name: "load that rises", verdict: result.Fail, shown: result.TypicalPart,
+			set: "workload.w.steps=[{at='4s',rate='3k/s'}];slo=['offered_load during grow < 2700/s']"},
 		{name: "near its limit", set: "slo=['migration.duration < 100s']", verdict: result.Inconclusive},
 		{name: "state at the end", set: "slo=['slots.open == 0', 'node.slots.max < 4100']", verdict: result.Pass},
 		{name: "big key", verdict: result.Fail, shown: result.BigKeyPart, text: `workload.big = { kind = "keys",
@@ -184,7 +187,7 @@ func TestJob(t *testing.T) {
 			set:     "workload.job.command=del",
 			verdict: result.Fail,
 			shown:   result.BigKeyPart,
-			text:    `workload.big = { kind = "keys", keys = "k:70000", type = "set",
+			text: `workload.big = { kind = "keys", keys = "k:70000", type = "set",
 				elements = 2_000_000, rate = "0/s" }`,
 		},
 		// Each node takes in about 15 MB/s, so its credit lasts for a minute.
@@ -194,7 +197,7 @@ func TestJob(t *testing.T) {
 		{
 			name:    "spike",
 			verdict: result.Inconclusive,
-			text:    `workload.spike = { kind = "burst", keys = "s:%d", count = 100, size = 6000,
+			text: `workload.spike = { kind = "burst", keys = "s:%d", count = 100, size = 6000,
 				over = "60s", every = "24h" }`,
 		},
 	})
