@@ -216,7 +216,7 @@ func TestCompareWithBase(t *testing.T) {
 
 		"endless": {nil, files{app: strings.Replace(healthy, "100ms", "20h", 1)}, all + " --max-time 200ms",
 			130, `^## Failed: the check was stopped.*--max-time`},
-		"too large": {nil, files{app: `event.e = { at = "10ms", do = "rebalance" } # needs every key
+		"too large": {nil, files{app: `slo = ["hit_rate > 1%"] # needs every key
 			workload.w = { kind = "keys", keys = "k:%d", count = 50_000_000, rate = "5k/s" }`},
 			all + " --max-memory 500MB", 1, `^## Failed: .*--max-memory`},
 	} {

@@ -157,7 +157,7 @@ workload.app = { kind = "keys", keys = "{a}%d", count = 100, rate = "100/s" }
 		"ramp": {fast, `workload.other = { kind = "keys", keys = "{a}", rate = "1/s", ` +
 			`ramp = { from = "11s", over = "3s", to = "3k/s" } }`, result.Fail},
 		"late job": {fast, job + `size = 2000, from = "15s" }`, result.Fail},
-		"long job": {fast, job + `size = 12_000, workers = 1, pipeline = 10 }`, result.Pass},
+		"long job": {fast, job + `size = 6000, over = "12s" }`, result.Pass},
 		"event": {`slo = ["p99 during e < 100ms"]`,
 			`event.e = { at = "14s", do = "freeze", node = "all", for = "500ms" }`, result.Fail},
 		"failover": {`slo = ["recovery_time < 30s"]`,
@@ -287,7 +287,7 @@ event.b    = { after = "a", do = "restart", node = "primary 0" }`).Strategies[0]
 	}
 }
 
-// The migration takes several seconds.
+// The migrations take several seconds. Since there are two, neither is projected.
 func TestUnfinishedMigrationIsALowerBound(t *testing.T) {
 	tier.Slow(t)
 	for _, test := range []struct {
@@ -301,6 +301,7 @@ func TestUnfinishedMigrationIsALowerBound(t *testing.T) {
 	} {
 		s := runFor(t, test.duration, fmt.Sprintf(`slo = ["migration.duration < %s"]
 workload.w = { kind = "keys", keys = "k:%%d", count = 100, rate = "100/s" }
+event.f    = { after = "e", do = "move-slots", slots = "3000-5459", node = "primary 2" }
 event.e    = { at = %q, do = "move-slots", slots = "0-2999", node = "primary 1" }`, test.limit, test.at)).Strategies[0]
 		if s.SLO.Verdict != test.want {
 			t.Errorf("%+v: got %+v", test, s.SLO)
