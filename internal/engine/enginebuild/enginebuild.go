@@ -163,7 +163,7 @@ func Build(ctx context.Context, source fs.FS) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	return pack(module, loader, hash)
+	return pack(mergeSegments(module), loader, hash)
 }
 
 // runGo runs the go command for WebAssembly in dir and returns its output. It
