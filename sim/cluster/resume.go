@@ -51,9 +51,10 @@ func (p *JobProgress) applyTo(c *Config) {
 }
 
 // updateKeys creates the keys that the job has written. It removes those that the job has deleted, or whose TTL has run
-// out since, unless other traffic has brought them back.
+// out since, unless other traffic has brought them back. A full node keeps the keys that were used last.
 func (p *JobProgress) updateKeys(c *Config, w *client.Workload) {
 	k, ttl := &c.Keys, c.WriteTTLs[w.Number]
+	k.JobAges = make([]float32, k.Count)
 	isMissing := make([]bool, k.Count)
 	for _, key := range k.Missing {
 		isMissing[key] = true
@@ -68,6 +69,7 @@ func (p *JobProgress) updateKeys(c *Config, w *client.Workload) {
 	}
 	c.EachJobKey(w, p.Done, func(n uint64, command wire.Command, key wire.Key) {
 		age := time.Duration(float64(p.Took) * float64(p.Done-n) / float64(p.Done))
+		k.JobAges[key] = float32(age.Seconds())
 		left := cmp.Or(ttl.At(ttlDraws.At(n)), time.Duration(sim.Never)) - age
 		switch {
 		case !command.Writes():

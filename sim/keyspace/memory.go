@@ -144,6 +144,11 @@ func (k *Keys) ranks() []uint16 {
 			gap += unit.At(sim.Mix(draw + uint64(i))).Seconds()
 		}
 		idle := float32(gap / cmp.Or(rates[key], sum/float64(known)))
+		if k.JobAges != nil && k.JobAges[key] > 0 {
+			if age := float32(uses) * k.JobAges[key]; age < idle || rates[key] == 0 {
+				idle = age
+			}
+		}
 		ranks[key] = uint16(math.Float32bits(idle) >> 19) // the exponent and four bits of the mantissa
 	}
 	return ranks
