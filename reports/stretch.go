@@ -43,6 +43,6 @@ func projectedLines(rows []*result.Strategy) (lines []doc.Line) {
 	}
 	slices.Sort(names)
 	first := line(projectedLabel, "Stretches of "+text.List(slices.Compact(names))+
-		" were simulated, from start to end. The total time is projected from them.")
+		" were simulated, and the total time is projected. Charts and counts cover one stretch.")
 	return append([]doc.Line{first}, worst.lines("")...)
 }

@@ -40,6 +40,7 @@ package workloads
 import (
 	"cmp"
 	"math"
+	"time"
 
 	"hotslot/sim"
 	"hotslot/sim/queue"
@@ -103,6 +104,13 @@ func Build(spec Spec, primaries int, cache *Cache) (*Workload, error) {
 		return nil, err
 	}
 	return w, nil
+}
+
+// StartingAt returns a copy of w, which must be of kind "burst", whose first burst is due at the given time.
+func (w *Workload) StartingAt(from time.Duration) *Workload {
+	later := *w
+	later.spec.From = &from
+	return &later
 }
 
 // nameKeys sets the key table of w.

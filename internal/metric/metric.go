@@ -75,7 +75,7 @@ const (
 	Averaged                    // likewise, unless its window is the work itself
 	Summed                      // it is a count that grows for as long as the work lasts
 	Final                       // it describes the state at the end
-	Recorded                    // the reported run has it, once it knows the projected time and totals
+	Recorded                    // it is the projected time or size of the work
 )
 
 // A Unit is a metric's unit of measurement, written as the suffix of its values.

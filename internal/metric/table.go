@@ -493,8 +493,7 @@ var (
 	Findings = define(Info{
 		Name: "findings", Label: "findings",
 		Topic: AboutDiagnosis, Span: WholeRun, Selectors: []string{"rule", "subject"},
-		Description:   "number of diagnostics other than plain facts, or of those with a rule or subject",
-		OverStretches: Recorded,
+		Description: "number of diagnostics other than plain facts, or of those with a rule or subject",
 	})
 )
 

@@ -168,8 +168,8 @@ func (s *Settings) LastExpiry() float64 {
 	return s.ExpiredBy().Seconds() + max(0, longest-o.TTL.Mean().Seconds())
 }
 
-// ExpirySpread returns the seconds over which varying TTLs spread the expiry of the keys that origin.fill_time writes,
-// as if they expired evenly at their peak rate. It returns 0 if that is under 10% of the TTL.
+// ExpirySpread returns how many seconds the keys that origin.fill_time writes take to expire, at the peak rate that
+// their TTL jitter allows. It returns 0 if that is under 10% of the TTL.
 func (s *Settings) ExpirySpread() float64 {
 	o := &s.Origin
 	ttl, quarter := o.TTL.Mean().Seconds(), o.TTL.Median()-o.TTL.At(math.MaxUint64/4)

@@ -1,6 +1,7 @@
 package experiment
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"math"
@@ -9,9 +10,11 @@ import (
 
 	"hotslot/internal/metric"
 	"hotslot/internal/run/collect"
+	"hotslot/internal/run/diagnosis"
 	"hotslot/internal/run/doubt"
 	"hotslot/internal/run/playback"
 	"hotslot/internal/run/stretch"
+	"hotslot/internal/scenario"
 	"hotslot/result"
 	"hotslot/sim"
 	"hotslot/sim/clientstats"
@@ -20,7 +23,7 @@ import (
 )
 
 // This file simulates the stretches of work that outlasts a run; see package stretch. Each stretch must meet the SLO
-// as if it were the run. The outcome that is reported is that of the first one, unless another misses more limits.
+// as if it were the run. The outcome that is reported is that of the first one, unless another is worse.
 
 // A longWorkPolicy says what a run does about steady work that it does not finish.
 type longWorkPolicy int
@@ -51,9 +54,10 @@ type projector struct {
 	shown     measured
 	worst     reading // that of shown
 	doubts    []doubt.Finding
-	longest   time.Duration           // of the projected times
-	reached   []string                // the events that a last stretch has completed
-	misplaced *[]result.MisplacedKeys // after a migration; its other stretches end with a slot half moved
+	longest   time.Duration                // of the projected times
+	reached   []string                     // the events that a last stretch has completed
+	final     map[result.MetricKey]float64 // the compared values of a last stretch
+	misplaced *[]result.MisplacedKeys      // after a migration; its other stretches end with a slot half moved
 
 	operations, events uint64 // of all runs
 }
@@ -63,6 +67,7 @@ type reading struct {
 	*stretch.Stretch                                // nil for the first run
 	values           []float64                      // of projector.judged; NaN if the stretch has no bearing on one
 	latencies        map[int]*clientstats.Histogram // behind those values that are percentiles over the work
+	harms            []result.Rule                  // of the diagnostics that clients can notice
 	length           time.Duration                  // for which the work has gone on
 }
 
@@ -185,6 +190,9 @@ func (p *projector) simulate(ctx context.Context, w stretch.Work, s *stretch.Str
 			return nil, err
 		}
 		r.length = length
+		if s.Part == result.LastPart { // It goes on after the work.
+			r.length = cmp.Or(s.Expected, length)
+		}
 		switch isComplete := s.IsComplete(run); {
 		case isShort && (!isComplete || p.hasNewMiss(r)):
 			length = full
@@ -200,23 +208,27 @@ func (p *projector) simulate(ctx context.Context, w stretch.Work, s *stretch.Str
 	}
 }
 
-// specFor returns the run in which stretch s of w goes on for the given time.
-func (p *projector) specFor(w stretch.Work, s *stretch.Stretch, length time.Duration, isShort bool) *runSpec {
-	spec, begin := *p.first.spec, w.Begin()
-	spec.progress, spec.onAdvance = s.Start, nil
-	settings := &spec.strategy.Settings
-	settings.Events = slices.Clone(settings.Events)
-	for i := range settings.Events {
-		if e := &settings.Events[i]; w.Subject() == (result.Ref{Kind: result.EventRef, Name: e.Name}) {
-			if isShort {
-				begin = sim.Time(settings.Warmup)
-			}
-			begin = max(begin, sim.Time(settings.Warmup), p.first.LastRise()) // The rest of it has the final load.
-			e.When = fault.When{
-				At: begin,
-			} // An alert that has started the work may no longer fire.
+// beginOf returns the time at which w begins in its later stretches. The steps and the events of the first run come
+// before that, as they come before nearly all of the work.
+func (p *projector) beginOf(w stretch.Work, isShort bool) sim.Time {
+	cl := p.first.Cluster()
+	for i, e := range cl.Config.Events {
+		if cl.Timeline.StartTimes[i] != sim.Never && !e.MovesSlots() && e.Do != fault.DoAddNode {
+			return cl.Span.To
 		}
 	}
+	if isShort && w.Subject().Kind == result.EventRef {
+		return cl.Span.From
+	}
+	return max(w.Begin(), cl.Span.From, p.first.LastRise())
+}
+
+// specFor returns the run in which stretch s of w goes on for the given time.
+func (p *projector) specFor(w stretch.Work, s *stretch.Stretch, length time.Duration, isShort bool) *runSpec {
+	spec, begin := *p.first.spec, p.beginOf(w, isShort)
+	spec.progress, spec.onAdvance = s.Start, nil
+	spec.reschedule(w.Subject(), begin)
+	settings := &spec.strategy.Settings
 	if s.Part == result.TypicalPart { // The time before the work would dilute it.
 		settings.Warmup = time.Duration(begin)
 	}
@@ -224,8 +236,31 @@ func (p *projector) specFor(w stretch.Work, s *stretch.Stretch, length time.Dura
 	return &spec
 }
 
+// reschedule makes an event or a job begin at the given time, whatever its trigger. It does not affect copies of p.
+func (p *runSpec) reschedule(work result.Ref, at sim.Time) {
+	s := &p.strategy.Settings
+	if work.Kind == result.EventRef {
+		s.Events = slices.Clone(s.Events)
+		i := slices.IndexFunc(s.Events, func(e fault.Event) bool { return e.Name == work.Name })
+		s.Events[i].When = fault.When{At: at}
+		return
+	}
+	s.Workloads, p.workloads = slices.Clone(s.Workloads), slices.Clone(p.workloads)
+	i := slices.IndexFunc(s.Workloads, func(w scenario.Workload) bool { return w.Name == work.Name })
+	s.Workloads[i].From = new(time.Duration(at))
+	w := &p.workloads[i]
+	w.Spec, w.Workload = &s.Workloads[i].Spec, w.StartingAt(time.Duration(at))
+}
+
 // read returns the reading of m, which is the run of s.
 func (p *projector) read(ctx context.Context, m measured, s *stretch.Stretch) (reading, error) {
+	var harms []result.Rule
+	diagnosis.Detect(m.Run, m.Strategy(), p.limits)
+	for _, d := range m.Diagnostics {
+		if d.Severity >= result.Minor {
+			harms = append(harms, d.Rule)
+		}
+	}
 	spec := *m.spec
 	spec.quantities = p.judged
 	values, err := spec.values(ctx, p.seed, m.Run)
@@ -247,7 +282,8 @@ func (p *projector) read(ctx context.Context, m measured, s *stretch.Stretch) (r
 			values[i] = math.NaN()
 		}
 	}
-	return reading{Stretch: s, values: values, latencies: latencies, length: spec.strategy.Settings.Duration}, err
+	return reading{Stretch: s, values: values, latencies: latencies, harms: harms,
+		length: spec.strategy.Settings.Duration}, err
 }
 
 // misses returns the number of limits on judged quantity i that the given value exceeds.
@@ -275,13 +311,24 @@ func (p *projector) hasNewMiss(r reading) bool {
 	return slices.ContainsFunc(p.missed(r), func(i int) bool { return p.misses(i, p.worst.values[i]) == 0 })
 }
 
+// isWorse reports whether r should replace the reported run: if it misses another limit or, while all limits are met,
+// if the work leaves a harm behind, such as eviction.
+func (p *projector) isWorse(r reading) bool {
+	if missed := len(p.missed(p.worst)); missed > 0 || p.hasNewMiss(r) {
+		return p.hasNewMiss(r) && len(p.missed(r)) >= missed
+	}
+	isNew := func(harm result.Rule) bool { return !slices.Contains(p.worst.harms, harm) }
+	return r.Part == result.LastPart && slices.ContainsFunc(r.harms, isNew)
+}
+
 // keep adds r, the reading of m.
 func (p *projector) keep(m measured, r reading, isShort bool) {
 	p.readings = append(p.readings, r)
-	if !isShort && p.hasNewMiss(r) && len(p.missed(r)) >= len(p.missed(p.worst)) {
+	if !isShort && p.isWorse(r) {
 		p.shown, p.worst = m, r
 	}
 	if r.Part == result.LastPart {
+		p.final = m.spec.comparedValues(m.Run, nil)
 		if r.Of.Kind == result.EventRef {
 			p.misplaced = new(m.Strategy().MisplacedKeys)
 		}

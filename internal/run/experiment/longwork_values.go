@@ -30,6 +30,11 @@ func (p *projector) apply(out *sample) (ranges []doubt.Projection) {
 	if p.misplaced != nil {
 		out.MisplacedKeys = *p.misplaced
 	}
+	for _, q := range result.ComparedQuantities(nil) {
+		if value, ok := p.final[q.Key()]; ok && q.Metric.Info().OverStretches == metric.Final {
+			out.Runs[0].Values[q.Key()] = value
+		}
+	}
 	out.operations, out.events = p.operations, p.events
 	out.Diagnostics = slices.DeleteFunc(out.Diagnostics, func(d result.Diagnostic) bool {
 		return d.Rule == rule.MissedEvent && slices.Contains(p.reached, d.Subjects[0].Name)

@@ -46,16 +46,22 @@ func (j *job) Subject() result.Ref { return result.Ref{Kind: result.WorkloadRef,
 
 func (j *job) Begin() sim.Time { return j.load.Job.Due(0) }
 
+// elapsedIn returns how long the job has gone on at the end of a run, in which it may start later than in the first.
+func (j *job) elapsedIn(cl *cluster.Cluster) time.Duration {
+	return cl.Span.To.Sub(cl.Config.Workloads[j.index].Job.Due(0))
+}
+
 // doneIn returns the share of a round that a run has completed.
 func (j *job) doneIn(cl *cluster.Cluster) float64 {
 	_, done := cl.Recorders[j.index].Job.Progress(0)
 	return done
 }
 
-// timeAtPaceOf returns how long a round takes at the pace of a run, or 0 if the run shows no pace.
+// timeAtPaceOf returns how long a whole round takes if it goes as fast as in cl. It returns 0 if the workers have
+// completed too few operations to measure that.
 func (j *job) timeAtPaceOf(cl *cluster.Cluster) time.Duration {
 	const fewestTurns = 10 // of each worker
-	size, done, elapsed := float64(j.load.Job.Size()), j.doneIn(cl), cl.Span.To.Sub(j.Begin())
+	size, done, elapsed := float64(j.load.Job.Size()), j.doneIn(cl), j.elapsedIn(cl)
 	planned := j.load.Job.Due(j.load.Job.Size() - 1).Sub(j.Begin())
 	switch turn := float64(j.load.Workers*j.load.Pipeline) / size; {
 	case done == 1:
@@ -69,8 +75,7 @@ func (j *job) timeAtPaceOf(cl *cluster.Cluster) time.Duration {
 }
 
 func (j *job) Project(simulate Simulator) time.Duration {
-	atFirst := j.timeAtPaceOf(j.first)
-	middle := j.stretchAt(result.TypicalPart, 0.5, atFirst)
+	middle := j.stretchAt(result.TypicalPart, 0.5, j.timeAtPaceOf(j.first))
 	cl := simulate(middle)
 	if cl == nil {
 		return 0
@@ -90,7 +95,8 @@ func (j *job) Project(simulate Simulator) time.Duration {
 	if cl = simulate(j.stretchAt(result.LastPart, 1-j.doneIn(j.first), took)); cl == nil {
 		return 0
 	}
-	j.took = max(atFirst/4+took/2+j.timeAtPaceOf(cl)/4, j.first.Span.To.Sub(j.Begin())) // the trapezoidal rule
+	// The pace of the first run does not count, because a fault or a step in it says nothing about the rest.
+	j.took = max(took/4*3+j.timeAtPaceOf(cl)/4, j.elapsedIn(j.first))
 	return j.took
 }
 
@@ -100,8 +106,8 @@ func (j *job) usesUpCredit(cl *cluster.Cluster, took time.Duration) bool {
 	return cl.Config.Network.NodeBurst.Credit > 0 && slices.ContainsFunc(cl.Nodes, func(n *node.Node) bool {
 		used := 1 - cl.Net.Hosts.CreditLeft(n.ID(), cl.Span.To)
 		out, in := cl.Net.Hosts.BaselineLoad(sim.Window{From: cl.Span.From, To: cl.Span.To}, n.ID())
-		isAboveBaseline := scale(cl.Config.Duration, max(out, in)) > cl.Span.To.Sub(j.Begin())
-		return isAboveBaseline && scale(took, used) > cl.Span.To.Sub(j.Begin())
+		isAboveBaseline := scale(cl.Config.Duration, max(out, in)) > j.elapsedIn(cl)
+		return isAboveBaseline && scale(took, used) > j.elapsedIn(cl)
 	})
 }
 

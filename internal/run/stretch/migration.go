@@ -139,7 +139,8 @@ func (m *resharding) Project(simulate Simulator) time.Duration {
 	}
 	m.setTimes(m.from(0), m.paceOf(m.first, m.from(0))) // until each group has its own pace
 	traffic := newTraffic(m.run)
-	for _, group := range m.groups(traffic) {
+	groups := m.groups(traffic)
+	for _, group := range groups {
 		plan := m.secondHalf(group)
 		s := m.stretch(result.TypicalPart, plan, m.showsPace)
 		cl := m.simulate(simulate, s)
@@ -149,7 +150,7 @@ func (m *resharding) Project(simulate Simulator) time.Duration {
 		m.setTimes(group, m.paceOf(cl, plan))
 		s.Weight = m.timeOf(group).Seconds() / m.recordIn(cl).Duration(cl.Span.To).Seconds()
 	}
-	for _, s := range append(m.unusualStretches(traffic), m.lastStretch()) {
+	for _, s := range append(m.unusualStretches(traffic, groups), m.lastStretch()) {
 		if m.simulate(simulate, s) == nil {
 			return 0
 		}
@@ -350,14 +351,14 @@ func (m *resharding) Record(cl *cluster.Cluster) {
 		whole := m.record
 		whole.Started, whole.Ended = g.Started, g.Ended // The windows of the run depend on them.
 		*g = whole
-	case len(g.Plan) > 0:
+	case len(g.Plan) > 0: // The migration is unfinished, so count the slots that had moved before this stretch.
 		g.Moved += slices.IndexFunc(m.moves, func(mv move) bool { return mv.slot == g.Plan[0].First })
 		g.Slots = len(m.moves)
 	}
 }
 
-// highest returns the index of the move with the highest score, and that score.
-func (m *resharding) highest(score func(*move) float64) (int, float64) {
-	i := slices.MaxFunc(m.from(0), func(i, j int) int { return cmp.Compare(score(&m.moves[i]), score(&m.moves[j])) })
+// highest returns the index of the move in plan with the highest score, and that score.
+func (m *resharding) highest(plan []int, score func(*move) float64) (int, float64) {
+	i := slices.MaxFunc(plan, func(i, j int) int { return cmp.Compare(score(&m.moves[i]), score(&m.moves[j])) })
 	return i, score(&m.moves[i])
 }

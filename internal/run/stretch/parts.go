@@ -38,9 +38,8 @@ func newTraffic(r *collect.Run) *traffic {
 	cl, t := r.Cluster(), &traffic{workloads: map[string]*spread{}}
 	for slot, usage := range cl.Meter.Slots() {
 		t.commands[slot] = float64(usage.Commands)
-		t.cpu[slot] = (usage.Work + scale(cl.Meter.RequestCost, t.commands[slot])).Seconds() / collect.MeasuredSeconds(
-			cl,
-		)
+		busy := usage.Work + scale(cl.Meter.RequestCost, t.commands[slot])
+		t.cpu[slot] = busy.Seconds() / collect.MeasuredSeconds(cl)
 	}
 	t.commands.normalize()
 	for _, w := range r.Workloads() {
@@ -112,13 +111,13 @@ func (m *resharding) groups(t *traffic) (groups [][]int) {
 	return groups
 }
 
-// unusualStretches returns a stretch for each slot that is the worst in some way, if it stands out: the one that
-// blocks the nodes longest, those with the most traffic, and the one that leaves its target fullest.
-func (m *resharding) unusualStretches(t *traffic) (all []*Stretch) {
+// unusualStretches returns a stretch for each slot that is the worst in some way, if it stands out: the one of each
+// group that blocks the nodes longest, those with the most traffic, and the one that leaves its target fullest.
+func (m *resharding) unusualStretches(t *traffic, groups [][]int) (all []*Stretch) {
 	const hot, hotInWorkload, nearlyFull = 0.001, 0.01, 0.8
 	var chosen []int
-	add := func(part result.WorkPart, usual float64, score func(*move) float64) {
-		i, highest := m.highest(score)
+	add := func(part result.WorkPart, among []int, usual float64, score func(*move) float64) {
+		i, highest := m.highest(among, score)
 		mv := &m.moves[i]
 		if highest <= usual || slices.Contains(chosen, i) || mv.isDoneIn(m.run) {
 			return
@@ -130,12 +129,16 @@ func (m *resharding) unusualStretches(t *traffic) (all []*Stretch) {
 		}
 		all, chosen = append(all, s), append(chosen, i)
 	}
-	add(result.BigKeyPart, float64(m.record.MaxExecTime[wire.MIGRATE]), func(mv *move) float64 {
-		return float64(max(mv.LargestCost, scale(mv.Cost, min(1, float64(m.event.Tool.Batch)/max(1, mv.Keys)))))
-	})
-	add(result.HotSlotPart, hot, func(mv *move) float64 { return t.commands[mv.slot] })
+	for _, group := range groups {
+		add(result.BigKeyPart, group, float64(m.record.MaxExecTime[wire.MIGRATE]), func(mv *move) float64 {
+			return float64(max(mv.LargestCost, scale(mv.Cost, min(1, float64(m.event.Tool.Batch)/max(1, mv.Keys)))))
+		})
+	}
+	plan := m.from(0)
+	add(result.HotSlotPart, plan, hot, func(mv *move) float64 { return t.commands[mv.slot] })
 	for _, w := range m.run.Workloads() {
-		add(result.HotSlotPart, hotInWorkload, func(mv *move) float64 { return t.workloads[w.Spec.Name][mv.slot] })
+		shares := t.workloads[w.Spec.Name]
+		add(result.HotSlotPart, plan, hotInWorkload, func(mv *move) float64 { return shares[mv.slot] })
 	}
 	if limit := cmp.Or(m.first.Config.Node.Maxmemory, m.first.Config.MemoryLimit); limit > 0 {
 		var bytes, onTarget spread
@@ -143,7 +146,9 @@ func (m *resharding) unusualStretches(t *traffic) (all []*Stretch) {
 			bytes[slot] = float64(m.first.MemoryOfSlot(slots.Slot(slot)))
 		}
 		m.follow(&bytes, func(i int, _, target float64) { onTarget[m.moves[i].slot] = target })
-		add(result.FullTargetPart, nearlyFull*float64(limit), func(mv *move) float64 { return onTarget[mv.slot] })
+		add(result.FullTargetPart, plan, nearlyFull, func(mv *move) float64 {
+			return onTarget[mv.slot] / float64(limit)
+		})
 	}
 	return all
 }

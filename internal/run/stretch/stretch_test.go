@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"hotslot/internal/metric"
 	"hotslot/internal/rule"
 	"hotslot/internal/run/experiment"
 	"hotslot/internal/scenario"
@@ -83,8 +84,34 @@ workload.w = { kind = "keys", keys = "k:%d", count = 200_000, rate = "1k/s" }
 event.grow = { at = "1s", do = "scale-out", node = "added 0", batch_size = 100 }
 `
 
+const drain = "event.grow.do=drain;event.grow.node=primary 2;"
+
+// evictingDrain leaves primary 0 with 133,000 keys, of which about 10,000 do not fit.
+const evictingDrain = drain + "event.grow.to=primary 0;workload.w.value_size=1KB;node.maxmemory=135MB;" +
+	"node.maxmemory_policy=allkeys-lru;"
+
+func TestPassShowsTheHarmAtTheEnd(t *testing.T) {
+	s := workCase{set: evictingDrain, verdict: result.Pass}.check(t, scaleOut)
+	if s.Diagnostic(result.Minor, rule.Eviction) == nil {
+		t.Errorf("got %+v, want evictions", s.Diagnostics)
+	}
+}
+
+func TestMemoryIsComparedAtTheEnd(t *testing.T) {
+	s := workCase{set: evictingDrain + "node.maxmemory=300MB", verdict: result.Pass}.check(t, scaleOut)
+	if got := s.Runs[0].Values[result.QuantityOf(metric.MemoryUtilizationMax).Key()]; got < 0.45 {
+		t.Errorf("the fullest node is at %.2f, want about 145 of 300 MB", got)
+	}
+}
+
+// A whole run evicts 14,500 keys, in the last part of the moves to each target.
+func TestLateEvictionsDoNotPass(t *testing.T) {
+	set := drain + "event.grow.batch_size=10;network.latency=300us;workload.w.count=100000;" +
+		"workload.w.value_size=900B;node.maxmemory=48MB;node.maxmemory_policy=allkeys-lru;slo=['evicted_keys < 12000']"
+	workCase{set: set, verdict: result.Inconclusive}.check(t, scaleOut)
+}
+
 func TestResharding(t *testing.T) {
-	const drain = "event.grow.do=drain;event.grow.node=primary 2;"
 	checkAll(t, scaleOut, []workCase{
 		{name: "even", verdict: result.Pass, seconds: 90},
 		{name: "still joining", set: "duration=1s", verdict: result.Pass, seconds: 90},
@@ -107,6 +134,16 @@ func TestResharding(t *testing.T) {
 			set: drain + "event.grow.to=primary 0;node.costs.speed=0.0035;slo=['p99 < 1s']"},
 		{name: "drain that fills a node", verdict: result.Fail, shown: result.FullTargetPart,
 			set: drain + "event.grow.to=primary 0;workload.w.value_size=1KB;node.maxmemory=135MB"},
+		{name: "drain that evicts", verdict: result.Fail, shown: result.FullTargetPart,
+			set: evictingDrain + "slo=['findings{rule: eviction} == 0']"},
+		// The larger hash is on another node than the carts.
+		{name: "second big key", set: "slo=['max{workload: cart} < 30ms']", verdict: result.Fail,
+			shown: result.BigKeyPart, text: `
+			workload.cart = { kind = "keys", keys = "{c}:%d", count = 100, slots = [16000], rate = "500/s" }
+			workload.a = { kind = "keys", keys = "a", type = "hash", elements = 200_000, slots = [6500], rate = "0/s" }
+			workload.b = { kind = "keys", keys = "{d}", type = "hash", elements = 100_000, rate = "0/s" }`},
+		{name: "one stall", set: "slo=['p99 < 5s']", verdict: result.Pass, seconds: 92,
+			text: `event.stall = { at = "2.5s", do = "stall", node = "added 0", block_time = "2s" }`},
 		{name: "event after the end", verdict: result.Fail, shown: result.LastPart,
 			text: `event.stall = { after = "migration-done", do = "stall", node = "added 0", block_time = "1s" }`},
 		{name: "fault that the run does not reach", verdict: result.Inconclusive,
@@ -179,6 +216,12 @@ func TestJob(t *testing.T) {
 		{name: "fills memory", set: fills, verdict: result.Fail, shown: result.LastPart},
 		{name: "evicts", set: fills + "node.maxmemory_policy=allkeys-lru;slo=['evicted_keys < 1000000']",
 			verdict: result.Pass},
+		// The job replaces all memory every 90 s, and api reads each of its keys every 900 s.
+		{name: "evicts the keys of others", verdict: result.Fail, shown: result.TypicalPart,
+			set: fills + "node.maxmemory=16MB;node.maxmemory_policy=allkeys-lru;workload.api.rate=100/s;" +
+				"slo=['hit_rate > 35%']"},
+		{name: "link that stays slow", set: "slo=['job.duration < 260s']", verdict: result.Fail, seconds: 360,
+			text: `event.slow = { at = "2.5s", do = "degrade-link", node = "all", from = "clients", latency = "1ms" }`},
 		{name: "purges", set: purges, verdict: result.Fail, shown: result.LastPart},
 		{name: "purges keys that come back", set: purges + "workload.job.rate_limit=50/s", verdict: result.Pass,
 			text: `origin = { query_time = "100us", concurrency = 10 }`},
