@@ -150,12 +150,13 @@ const longBlock = 100 * time.Millisecond
 
 // recordCycle records that the event loop ran during [now, end). It reports a
 // long command when the command starts, and a long series of short commands when
-// the cycle ends.
-func (p *process) recordCycle(now, end sim.Time, loop *eventLoop) {
+// the cycle ends. A long MIGRATE occupies the node for as long as it awaits its target, too.
+func (p *process) recordCycle(now, end sim.Time, loop *eventLoop, awaitsTarget bool) {
 	p.usage.AddBusy(now, end)
 	work := end.Sub(now) - p.delayed
 	p.delayed = 0
-	if occupied := loop.halted && p.env.Timers && work >= longBlock; occupied != p.occupied {
+	isLong := work >= longBlock || p.occupied && awaitsTarget
+	if occupied := loop.halted && p.env.Timers && isLong; occupied != p.occupied {
 		p.occupied = occupied
 		p.env.Observer.Occupied(now, p.id)
 	}
