@@ -31,10 +31,12 @@ import (
 const MaxRestoredKeys = 50_000_000
 
 // MostKeys returns the largest key space that s simulates in place of a sample that would only mark its verdict. That
-// is less if slots move, because every stretch of a migration sets up its keys again.
+// is less with a migration or a large job, because each of their stretches sets up its keys again.
 func (s *Settings) MostKeys() int {
-	if slices.ContainsFunc(s.Events, fault.Event.MovesSlots) {
-		return MaxRestoredKeys / 10
+	const inStretches = MaxRestoredKeys / 10
+	isLargeJob := func(w Workload) bool { return w.Workers > 0 && w.Kind.Info().Periodic && w.Size > inStretches }
+	if slices.ContainsFunc(s.Events, fault.Event.MovesSlots) || slices.ContainsFunc(s.Workloads, isLargeJob) {
+		return inStretches
 	}
 	return MaxRestoredKeys
 }
