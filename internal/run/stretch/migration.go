@@ -63,21 +63,22 @@ func findMigration(r *collect.Run, limits []result.Condition) *resharding {
 func (m *resharding) readTopology() bool {
 	cl := m.first
 	m.before = new(slots.Table)
+	owners := map[slots.Owner]bool{} // before, during or after the migration
 	for slot := range m.before {
 		m.before[slot] = cl.OwnerOf(slots.Slot(slot))
+		owners[m.before[slot]] = true
 	}
-	owners := map[slots.Owner]bool{}
 	for _, planned := range m.record.Plan {
-		owners[planned.Target] = true
+		if !cl.Nodes[planned.Source].Up() || !cl.Nodes[planned.Target].Up() {
+			return false
+		}
+		owners[planned.Source], owners[planned.Target] = true, true
 		for slot := range slots.In(planned.Range) {
 			m.moves = append(m.moves, move{slot: slot, source: planned.Source, target: planned.Target})
 		}
 	}
 	for _, mv := range slices.Backward(m.moves) {
 		m.before[mv.slot] = mv.source
-	}
-	for _, owner := range m.before {
-		owners[owner] = true
 	}
 	for _, n := range cl.Nodes[cl.Shape.InitialNodes():] {
 		primary := slots.None

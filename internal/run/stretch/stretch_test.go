@@ -124,6 +124,10 @@ func TestResharding(t *testing.T) {
 		{name: "state at the end", set: "slo=['slots.open == 0', 'node.slots.max < 4100']", verdict: result.Pass},
 		{name: "big key", verdict: result.Fail, shown: result.BigKeyPart, text: `workload.big = { kind = "keys",
 			keys = "{d}:index", type = "hash", elements = 600_000, rate = "0/s" }`},
+		// The source serializes the hash, and then waits for the target. Only the sum exceeds the limit.
+		{name: "outage of a big key", set: "slo=['outage.longest < 800ms', 'p99 < 5s']", verdict: result.Fail,
+			shown: result.BigKeyPart, text: `workload.big = { kind = "keys", keys = "{d}:index", type = "hash",
+			elements = 600_000, rate = "0/s" }`},
 		{name: "hot tag", set: "slo=['tryagain.count == 0']", verdict: result.Fail, shown: result.HotSlotPart,
 			text: `workload.tag = { kind = "batch", keys = "{d}:%d", count = 2000, size = 5, rate = "200/s" }`},
 		// Such a client ends up with MOVED for a quarter of its requests, and gets about 11,000 in all.
@@ -184,6 +188,26 @@ func TestLargeCacheStaysSampled(t *testing.T) {
 	}
 	if got := s.Strategies[0].Settings.Distorted(scenario.DistortsHits); len(got) != 1 {
 		t.Errorf("the workloads %v have a sample in doubt, want w", got)
+	}
+}
+
+func TestLargeBackfillStaysSampled(t *testing.T) {
+	set := []string{"workload.job.keys=new:%d", "workload.job.prefill=0", "workload.job.count=30000000",
+		"workload.job.size=30000000"}
+	s, err := scenario.Parse("long.toml", []byte(backfill), scenario.Options{Set: set})
+	if err != nil {
+		t.Fatal(err)
+	}
+	if got := s.Strategies[0].Settings.Workload("job").StoredKeys(); got > 5_000_000 {
+		t.Errorf("each stretch sets up %d keys", got)
+	}
+}
+
+func TestDrainOfLostNodeGetsNoTime(t *testing.T) {
+	s := run(t, scaleOut+`event.crash = { at = "3s", do = "crash-host", node = "primary 2" }`,
+		"event.grow.do=drain", "event.grow.node=primary 2")
+	if got := projectedSeconds(s); got != 0 {
+		t.Errorf("the projected time is %.0f s", got)
 	}
 }
 
