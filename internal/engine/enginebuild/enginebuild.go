@@ -44,14 +44,13 @@ const cacheLifetime = 7 * 24 * time.Hour
 // module about 10% smaller and faster for browsers to compile.
 var buildFlags = []string{
 	"-trimpath", "-buildvcs=false", "-pgo=off", "-ldflags=-s -w", "-gcflags=all=-l",
-	"-gcflags=./sim/...=", "-gcflags=math=", "-gcflags=math/bits=", "-gcflags=slices=",
+	"-gcflags=./sim/...=", "-gcflags=./workloads=", "-gcflags=math=", "-gcflags=math/bits=", "-gcflags=slices=",
 	"-gcflags=cmp=",
 	// These packages of the simulator do little for each request.
 	"-gcflags=./sim/cluster=-l", "-gcflags=./sim/fault=-l", "-gcflags=./sim/gossip=-l", "-gcflags=./sim/migration=-l",
 	"-gcflags=./sim/operator=-l", "-gcflags=./sim/resp=-l", "-gcflags=./sim/sentinel=-l", "-gcflags=./sim/versions=-l",
 	"-gcflags=./sim/checker=-l", "-gcflags=./sim/pubsub=-l", "-gcflags=./sim/queue=-l",
 	"-gcflags=./sim/deployment=-l", "-gcflags=./sim/proxy=-l", "-gcflags=./sim/replication=-l",
-	"-gcflags=./sim/cache=-l", "-gcflags=./sim/keyspace=-l",
 }
 
 // ErrNoToolchain is returned if the engine must be built but Go is not installed.
