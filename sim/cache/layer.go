@@ -316,7 +316,7 @@ func (l *Layer) finishRead(req *Request, end *clientstats.Outcome, v Value, sent
 func (l *Layer) finishWaiters(now sim.Time, flights *singleFlight, key wire.Key, status wire.Status, v Value) {
 	for _, w := range flights.finish(key) {
 		r := w.req.Recorder
-		for c := range r.Tallies.At(now) {
+		for c := range r.Tallies.At(w.start) {
 			c.Coalesced++
 		}
 		if v.Copy != 0 {

@@ -212,6 +212,18 @@ func TestCoalescedReadsShareAnError(t *testing.T) {
 		"2ms op2 CLUSTERDOWN", "3ms GET 5", "4ms op4 CLUSTERDOWN")
 }
 
+// A read counts as coalesced in the window in which it counts as stale, even if its reply comes after that.
+func TestCoalescedReadCountsAtItsStart(t *testing.T) {
+	h := newHarness(Config{Coalesce: CoalesceWait}, Origin{})
+	h.overwritten = 0
+	h.do(time.Second-ms/2, wire.GET, 5)
+	h.do(time.Second-ms/4, wire.GET, 5)
+	h.sched.Run(sim.Time(2 * time.Second))
+	if m := &h.recorder.Measured; m.Coalesced != 1 || m.Stale != 1 {
+		t.Errorf("%d of %d coalesced reads are stale, want 1 of 1", m.Stale, m.Coalesced)
+	}
+}
+
 func TestStampedeLock(t *testing.T) {
 	h := newHarness(Config{}, Origin{
 		Concurrency:  1,
