@@ -115,10 +115,10 @@ func (p *process) runOperation(ctx context.Context, w *scenario.Workload, op *wi
 		return p.dispatch(ctx, cmds, anyNode, cmp.Or(w.Split, p.Split))
 	}
 	p.Lock()
-	if !isRead {
+	if !isRead && local.DropsOwnWrites() {
 		delete(p.cacheExpiry, key)
 	}
-	fresh := time.Now().Before(p.cacheExpiry[key])
+	fresh := isRead && time.Now().Before(p.cacheExpiry[key])
 	p.Unlock()
 	if fresh {
 		return nil

@@ -38,7 +38,7 @@ type Config struct {
 	Coalesce Coalesce      `toml:"coalesce" default:"off" choices:"off, wait, stale" about:"what a read does when the same read is already in flight: off sends it anyway, wait shares the reply, stale uses the expired value"`
 	StaleFor time.Duration `toml:"stale_for" about:"how long after expiry a value may still be served with coalesce = \"stale\""`
 
-	Invalidate      Invalidate `toml:"invalidate" default:"none" choices:"none, tracking, broadcast" about:"how cached values are invalidated: tracking uses CLIENT TRACKING, broadcast uses its BCAST mode, none relies on expiry"`
+	Invalidate      Invalidate `toml:"invalidate" default:"none" choices:"none, own-writes, tracking, broadcast" about:"what removes a value before it expires: with none, no write does; with own-writes, a write by the same process; with tracking (CLIENT TRACKING) and broadcast (its BCAST mode), any write"`
 	TrackingKeysMax int        `toml:"tracking_table_max_keys" default:"1000000" range:"0 to 50000000" directive:"tracking-table-max-keys" about:"maximum keys that a node tracks with invalidate = \"tracking\"; 0 means no limit"`
 }
 
@@ -66,7 +66,8 @@ type Invalidate string
 
 // Invalidation modes.
 const (
-	InvalidateNone      Invalidate = "none"      // writes by other processes do not invalidate entries
+	InvalidateNone      Invalidate = "none"      // an entry stays until it expires or is evicted
+	InvalidateOwnWrites Invalidate = "own-writes" // a process drops the keys that it writes itself
 	InvalidateTracking  Invalidate = "tracking"  // nodes notify the processes that read the key (CLIENT TRACKING)
 	InvalidateBroadcast Invalidate = "broadcast" // nodes notify every process of every write (BCAST)
 )
@@ -83,6 +84,12 @@ func (c *Config) Coalesces() bool { return c.Coalesce == CoalesceWait || c.Coale
 // Tracks reports whether nodes send invalidation messages to the processes.
 func (c *Config) Tracks() bool {
 	return c.Entries > 0 && (c.Invalidate == InvalidateTracking || c.Invalidate == InvalidateBroadcast)
+}
+
+// DropsOwnWrites reports whether a process drops its copy of a key when it starts to write that key. With tracking,
+// that stands for the invalidation that the writer gets along with its reply.
+func (c *Config) DropsOwnWrites() bool {
+	return c.Tracks() || c.Entries > 0 && c.Invalidate == InvalidateOwnWrites
 }
 
 // jitteredTTL samples a TTL from d and varies it uniformly by up to the

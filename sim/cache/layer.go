@@ -99,8 +99,7 @@ type Env struct {
 // A Layer holds the local caches, coalesced reads and write buffers of all
 // application processes.
 //
-// A value enters a process's cache when the reply arrives. A process drops its
-// own copy of a key when it starts to write that key.
+// A value enters a process's cache when the reply arrives. [Config.Invalidate] says which writes remove it.
 //
 // [Layer.SetEnabled] and the methods that report statistics may be called on a nil Layer.
 type Layer struct {
@@ -199,10 +198,10 @@ func (l *Layer) readLocally(now sim.Time, req *Request) bool {
 // caching reports whether c stores values and is switched on.
 func (l *Layer) caching(c *local) bool { return c.stores != nil && !l.disabled[FeatureCache] }
 
-// dropWrittenKeys removes the keys that req writes from all caches of its process.
+// dropWrittenKeys removes the keys that req writes from those caches of its process that ask for it.
 func (l *Layer) dropWrittenKeys(req *Request) {
 	for _, c := range l.locals {
-		if c.stores == nil {
+		if !c.cfg.DropsOwnWrites() {
 			continue
 		}
 		l.keys = l.env.Backend.AppendKeys(l.keys[:0], *req)

@@ -166,7 +166,7 @@ func (h *harness) check(t *testing.T, want ...string) {
 }
 
 func TestHitExpiryAndOwnWrite(t *testing.T) {
-	h := newHarness(Config{Entries: 4, TTL: sim.Constant(10 * ms)}, Origin{})
+	h := newHarness(Config{Entries: 4, TTL: sim.Constant(10 * ms), Invalidate: InvalidateOwnWrites}, Origin{})
 	h.do(1*ms, wire.GET, 5)
 	h.overwritten = sim.Time(3 * ms)
 	h.do(5*ms, wire.GET, 5)

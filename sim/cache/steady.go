@@ -172,9 +172,10 @@ func (c *Config) steadyClasses(u Usage) []*keyClass {
 	}
 	writes := u.Rates(func(_ int, command wire.Command) bool { return command.Writes() })
 	seen := writes
-	if u.ProcessesOf != nil && !c.Tracks() {
+	if !c.Tracks() {
 		seen = u.Rates(func(w int, command wire.Command) bool {
-			return command.Writes() && u.ProcessesOf(w) == u.Processes
+			isOwn := u.ProcessesOf == nil || u.ProcessesOf(w) == u.Processes
+			return command.Writes() && isOwn && c.DropsOwnWrites()
 		})
 	}
 	classes := classify(reads, writes, seen, u.Processes.Count, c.Tracks())

@@ -448,7 +448,7 @@ func (p *pass) reportStaleReads(w *result.Workload, subjects []result.Ref) {
 	f.setting(readFrom != "", readFrom,
 		`with %s "%s", reads go to replicas, which lag behind their primaries`, readFrom, policy).
 		setting(expiring != "", expiring.Join("invalidate"),
-			"each process keeps cached values until they expire, even if another process changes them "+
+			"each process keeps cached values until they expire, even if they are overwritten "+
 				"(%s.invalidate)", expiring)
 }
 

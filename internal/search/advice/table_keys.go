@@ -184,7 +184,7 @@ var keyMitigations = []mitigation{{
 	when: "the busy workload reads whole values or ranges, some of its keys stand out, " +
 		"and it has no local cache",
 	change:   "cache values in each client process",
-	tradeOff: "a read can return a value that is as old as the TTL plus its jitter",
+	tradeOff: "a read can return a value that is as old as the TTL plus its jitter, even after the caller's own write",
 	apply: func(p *problem) edit {
 		ttl := p.cacheTTL()
 		const entries = 10_000

@@ -77,7 +77,7 @@ func newLocalState(w *Workload, random *rand.Rand) *localState {
 func (s *localState) intercept(op *Operation) *Operation {
 	w, process := s.workload, s.random.IntN(len(s.caches))
 	values := s.caches[process]
-	if op.Command.Writes() {
+	if op.Command.Writes() && w.cache.DropsOwnWrites() {
 		for _, ref := range op.Refs {
 			values.Remove(ref.Key)
 		}
