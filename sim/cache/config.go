@@ -13,7 +13,7 @@
 // like golang.org/x/sync/singleflight, and the stampede lock is the SET NX PX
 // pattern from the Redis documentation.
 //
-// Each key of a read is cached, coalesced and loaded on its own; see [wire.Command.IsCacheable].
+// Each key of a read is cached, coalesced and loaded on its own; see [wire.Command.IsCacheable] and [Form].
 // The package does not model size limits in
 // bytes, the window and doorkeeper of W-TinyLFU, or garbage collection in the
 // application.
@@ -66,10 +66,10 @@ type Invalidate string
 
 // Invalidation modes.
 const (
-	InvalidateNone      Invalidate = "none"      // an entry stays until it expires or is evicted
+	InvalidateNone      Invalidate = "none"       // an entry stays until it expires or is evicted
 	InvalidateOwnWrites Invalidate = "own-writes" // a process drops the keys that it writes itself
-	InvalidateTracking  Invalidate = "tracking"  // nodes notify the processes that read the key (CLIENT TRACKING)
-	InvalidateBroadcast Invalidate = "broadcast" // nodes notify every process of every write (BCAST)
+	InvalidateTracking  Invalidate = "tracking"   // nodes notify the processes that read the key (CLIENT TRACKING)
+	InvalidateBroadcast Invalidate = "broadcast"  // nodes notify every process of every write (BCAST)
 )
 
 // Enabled reports whether the local cache or coalescing is enabled.

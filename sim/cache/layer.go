@@ -175,22 +175,23 @@ func (l *Layer) Intercept(now sim.Time, req Request, buffer *Buffer) (id Gather,
 // readLocally reports whether a read of one key gets its value from the local cache, or from a read in flight.
 func (l *Layer) readLocally(now sim.Time, req *Request) bool {
 	c := l.localOf(req)
+	id := c.replyTo(req)
 	var e *entry
 	if l.caching(c) {
-		e = c.stores[req.Process].get(req.Key)
+		e = c.stores[req.Process].get(id)
 		if e != nil && e.expires > now {
 			l.hit(now, req, e.copy)
 			return true
 		}
 	}
 	flights := &c.flights[req.Process]
-	if !c.cfg.Coalesces() || l.disabled[FeatureCoalescing] || flights.begin(req.Key) {
+	if !c.cfg.Coalesces() || l.disabled[FeatureCoalescing] || flights.begin(id) {
 		return false
 	}
 	if e != nil && c.cfg.Coalesce == CoalesceStale && e.expires.Add(c.cfg.StaleFor) > now {
 		l.hit(now, req, e.copy)
 	} else {
-		flights.join(waiter{*req, now})
+		flights.join(id, waiter{*req, now})
 	}
 	return true
 }
@@ -206,7 +207,7 @@ func (l *Layer) dropWrittenKeys(req *Request) {
 		}
 		l.keys = l.env.Backend.AppendKeys(l.keys[:0], *req)
 		for _, k := range l.keys {
-			l.env.Copies.Forget(c.stores[req.Process].remove(k.Key))
+			l.drop(c, req.Process, k.Key)
 		}
 	}
 }
@@ -295,7 +296,8 @@ func (l *Layer) finishRead(req *Request, end *clientstats.Outcome, v Value, sent
 	now, status := end.At, end.Verdict
 	l.deliver(req, end, v)
 	c := l.localOf(req)
-	l.finishWaiters(now, &c.flights[req.Process], req.Key, status, v)
+	id := c.replyTo(req)
+	l.finishWaiters(now, &c.flights[req.Process], id, status, v)
 	if status != wire.OK {
 		return
 	}
@@ -308,12 +310,12 @@ func (l *Layer) finishRead(req *Request, end *clientstats.Outcome, v Value, sent
 	if !c.cfg.TTL.IsZero() {
 		expires = now.Add(jitteredTTL(c.cfg.TTL, c.cfg.Jitter, l.ttlDraws.At(uint64(req.ID))))
 	}
-	l.env.Copies.Forget(c.stores[req.Process].put(now, req.Key, expires, v.Copy))
+	l.env.Copies.Forget(c.stores[req.Process].put(now, id, expires, v.Copy))
 }
 
-// finishWaiters finishes the reads that were coalesced with a process's read of key.
-func (l *Layer) finishWaiters(now sim.Time, flights *singleFlight, key wire.Key, status wire.Status, v Value) {
-	for _, w := range flights.finish(key) {
+// finishWaiters finishes the reads that were coalesced with a process's read of id.
+func (l *Layer) finishWaiters(now sim.Time, flights *singleFlight, id replyID, status wire.Status, v Value) {
+	for _, w := range flights.finish(id) {
 		r := w.req.Recorder
 		for c := range r.Tallies.At(w.start) {
 			c.Coalesced++
@@ -345,7 +347,7 @@ func (l *Layer) Handle(now sim.Time, ref sim.Ref) {
 		l.invalidations[m.Process].add(now, m.Key)
 		for _, c := range l.locals {
 			if c.cfg.Tracks() {
-				l.env.Copies.Forget(c.stores[m.Process].remove(m.Key))
+				l.drop(c, m.Process, m.Key)
 			}
 		}
 	}
@@ -371,8 +373,8 @@ func (l *Layer) Crash(now sim.Time, process uint16) {
 	}
 	for _, c := range l.locals {
 		flights := &c.flights[process]
-		for key, ok := flights.anyKey(); ok; key, ok = flights.anyKey() {
-			l.finishWaiters(now, flights, key, wire.ConnectionError, Value{})
+		for id, ok := flights.anyID(); ok; id, ok = flights.anyID() {
+			l.finishWaiters(now, flights, id, wire.ConnectionError, Value{})
 		}
 	}
 }

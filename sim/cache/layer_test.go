@@ -329,7 +329,7 @@ func TestFlushIDsAreIndependent(t *testing.T) {
 	}
 }
 
-func (l *Layer) cachedEntries() (n int) {
-	l.EachCached(func(int, wire.Key) { n++ })
-	return n
+func (l *Layer) cachedEntries() int {
+	now, _ := l.Sizes(nil, nil, nil, func(wire.Key, Form) int64 { return 0 })
+	return int(now.Entries)
 }

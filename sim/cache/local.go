@@ -20,6 +20,7 @@ type local struct {
 	processes wire.ProcessRange
 	stores    []*store       // indexed by process; nil if cfg.Entries is 0
 	flights   []singleFlight // indexed by process
+	replies   replyIndex
 }
 
 // Assign makes a workload read through the cache that scope describes, in the given processes. If scope.Config is nil,
@@ -42,6 +43,7 @@ func (l *Layer) localOf(req *Request) *local { return l.byWorkload[req.ID.Worklo
 func (l *Layer) addLocal(scope Scope, processes wire.ProcessRange) *local {
 	cfg := scope.Config
 	c := &local{cfg: cfg, processes: processes, flights: make([]singleFlight, l.env.Processes)}
+	c.replies.byKey = map[wire.Key][]numberedForm{}
 	l.locals = append(l.locals, c)
 	if cfg.Tracks() {
 		l.invalidations = make([]invalidationLog, l.env.Processes)
@@ -68,6 +70,23 @@ func (l *Layer) warmExpiry(ttl sim.Distribution, process int, key wire.Key) sim.
 	return sim.Time(uniformDuration(draw, jitteredTTL(ttl, 0, draw)))
 }
 
+// replyTo returns the ID of the reply to a read of one key.
+func (c *local) replyTo(req *Request) replyID {
+	if !c.cfg.Enabled() { // Nothing is stored under the ID.
+		return req.Key
+	}
+	return c.replies.id(req.Key, FormOf(&req.Op))
+}
+
+// drop removes all replies for key from one process's instance of c.
+func (l *Layer) drop(c *local, process uint16, key wire.Key) {
+	s := c.stores[process]
+	l.env.Copies.Forget(s.remove(key))
+	for _, f := range c.replies.byKey[key] {
+		l.env.Copies.Forget(s.remove(f.id))
+	}
+}
+
 // clearStores empties all caches of a process.
 func (l *Layer) clearStores(process int) {
 	for _, c := range l.locals {
@@ -75,7 +94,7 @@ func (l *Layer) clearStores(process int) {
 			continue
 		}
 		for s := c.stores[process]; s.len() > 0; {
-			l.env.Copies.Forget(s.remove(s.oldest().key))
+			l.env.Copies.Forget(s.remove(s.oldest().id))
 		}
 	}
 }
@@ -83,6 +102,6 @@ func (l *Layer) clearStores(process int) {
 // eachKey calls f for every entry of c in every process.
 func (c *local) eachKey(f func(process int, key wire.Key)) {
 	for process, s := range c.stores {
-		s.eachKey(func(key wire.Key) { f(process, key) })
+		s.each(func(id replyID) { f(process, c.replies.key(id)) })
 	}
 }

@@ -8,17 +8,7 @@ import (
 	"hotslot/sim/wire"
 )
 
-// EachCached calls f for every entry in every local cache.
-func (l *Layer) EachCached(f func(process int, key wire.Key)) {
-	if l == nil {
-		return
-	}
-	for _, c := range l.locals {
-		c.eachKey(f)
-	}
-}
-
-// EachTracked is like EachCached, but only for the caches that receive invalidations.
+// EachTracked calls f for every entry in the caches that receive invalidations.
 func (l *Layer) EachTracked(f func(process int, key wire.Key)) {
 	if l == nil {
 		return

@@ -23,6 +23,7 @@ const maxSteadyEntries = 4_000_000
 // A keyClass is a set of keys whose rates differ by less than 7%, so that a cache treats them alike.
 type keyClass struct {
 	keys   []wire.Key
+	form   Form    // a key that is read in several forms is in a class for each
 	reads  float64 // per second, for one key in one process
 	writes float64 // per second, for one key in all processes
 	drops  float64 // the writes that remove the key from one process's cache
@@ -33,7 +34,7 @@ type keyClass struct {
 	maxIdle   float64 // seconds without a read after which a key is evicted; 0 if the cache is not full
 }
 
-// classify groups the keys that are read, hottest first. The seen writes are those that can remove a key from a cache.
+// classify groups the keys that are read. The seen writes are those that can remove a key from a cache.
 func classify(reads, writes, seen []float64, processes int, tracks bool) (classes []*keyClass) {
 	const ignoredBits = 48 // leaves the exponent and four bits of the mantissa
 	byRates := map[[3]uint64]*keyClass{}
@@ -66,7 +67,6 @@ func classify(reads, writes, seen []float64, processes int, tracks bool) (classe
 			class.drops /= float64(processes)
 		}
 	}
-	slices.SortStableFunc(classes, func(a, b *keyClass) int { return cmp.Compare(b.reads, a.reads) })
 	return classes
 }
 
@@ -155,6 +155,7 @@ func totalReads(classes []*keyClass) (sum float64) {
 type Usage struct {
 	Processes wire.ProcessRange // those that have the cache
 	Rates     KeyRates
+	Reads     Reads
 	Serves    func(workload int) bool // whether a workload reads through the cache
 	Missing   []wire.Key              // keys that do not exist, and so are not cached
 
@@ -162,14 +163,14 @@ type Usage struct {
 	ProcessesOf func(workload int) wire.ProcessRange
 }
 
-// steadyClasses returns the probability with which a process holds each key after a long time.
-func (c *Config) steadyClasses(u Usage) []*keyClass {
-	reads := u.Rates(func(workload int, command wire.Command) bool {
-		return u.Serves(workload) && command.IsCacheable()
-	})
-	for _, key := range u.Missing {
-		reads[key] = 0
-	}
+// asksFor reports whether a command of a workload looks for a reply of the given form in the cache.
+func (u *Usage) asksFor(form Form, workload int, c wire.Command) bool {
+	return u.Serves(workload) && c.IsCacheable() &&
+		form == u.Reads.firstForm(func(r Read) bool { return r.Workload == workload && r.Command == c })
+}
+
+// steadyClasses returns the probability with which a process holds each reply after a long time, hottest first.
+func (c *Config) steadyClasses(u Usage) (classes []*keyClass) {
 	writes := u.Rates(func(_ int, command wire.Command) bool { return command.Writes() })
 	seen := writes
 	if !c.Tracks() {
@@ -178,7 +179,17 @@ func (c *Config) steadyClasses(u Usage) []*keyClass {
 			return command.Writes() && isOwn && c.DropsOwnWrites()
 		})
 	}
-	classes := classify(reads, writes, seen, u.Processes.Count, c.Tracks())
+	for _, form := range u.Reads.forms() {
+		reads := u.Rates(func(w int, command wire.Command) bool { return u.asksFor(form, w, command) })
+		for _, key := range u.Missing {
+			reads[key] = 0
+		}
+		for _, class := range classify(reads, writes, seen, u.Processes.Count, c.Tracks()) {
+			class.form = form
+			classes = append(classes, class)
+		}
+	}
+	slices.SortStableFunc(classes, func(a, b *keyClass) int { return cmp.Compare(b.reads, a.reads) })
 	for _, class := range classes {
 		// This is λT/(1+λT) from Jung, Berger and Balakrishnan, "Modeling TTL-based Internet caches", 2003.
 		hitsPerMiss := float64(class.reads * stay(class.drops, c.TTL.Mean()))
@@ -196,10 +207,15 @@ func (c *Config) Misses(u Usage) KeyRates {
 	classes := c.steadyClasses(u)
 	return func(match func(int, wire.Command) bool) []float64 {
 		rates := u.Rates(match)
-		cacheable := u.Rates(func(w int, command wire.Command) bool {
-			return match(w, command) && u.Serves(w) && command.IsCacheable()
-		})
+		byForm := map[Form][]float64{}
 		for _, class := range classes {
+			cacheable, ok := byForm[class.form]
+			if !ok {
+				cacheable = u.Rates(func(w int, command wire.Command) bool {
+					return match(w, command) && u.asksFor(class.form, w, command)
+				})
+				byForm[class.form] = cacheable
+			}
 			for _, key := range class.keys {
 				rates[key] = max(0, rates[key]-float64(class.cached*cacheable[key]))
 			}
@@ -222,13 +238,13 @@ func hitRate(classes []*keyClass) (sum float64) {
 //
 // A cache that is too large gets only its hottest keys. FillSteady returns the reads per second that miss for
 // that reason, or 0 if they are less than 2% of a cache's reads.
-func (l *Layer) FillSteady(rates KeyRates, missing []wire.Key) (extraMisses float64) {
+func (l *Layer) FillSteady(rates KeyRates, reads Reads, missing []wire.Key) (extraMisses float64) {
 	const negligible = 0.02
 	for i, c := range l.locals {
 		if c.stores == nil || c.cfg.Warm != nil {
 			continue
 		}
-		classes := c.cfg.steadyClasses(l.usageOf(c, rates, missing))
+		classes := c.cfg.steadyClasses(l.usageOf(c, rates, reads, missing))
 		hits := hitRate(classes)
 		keepHottest(classes, float64(maxSteadyEntries/c.processes.Count))
 		if lost := hits - hitRate(classes); lost > negligible*totalReads(classes) {
@@ -240,8 +256,8 @@ func (l *Layer) FillSteady(rates KeyRates, missing []wire.Key) (extraMisses floa
 }
 
 // usageOf describes the use of c at the given rates.
-func (l *Layer) usageOf(c *local, rates KeyRates, missing []wire.Key) Usage {
-	u := Usage{Processes: c.processes, Rates: rates, Missing: missing,
+func (l *Layer) usageOf(c *local, rates KeyRates, reads Reads, missing []wire.Key) Usage {
+	u := Usage{Processes: c.processes, Rates: rates, Reads: reads, Missing: missing,
 		Serves: func(workload int) bool { return l.byWorkload[workload] == c }}
 	if l.env.Reserved > 0 {
 		u.ProcessesOf = func(workload int) wire.ProcessRange { return l.byWorkload[workload].processes }
@@ -255,12 +271,21 @@ type Size struct{ Entries, Bytes float64 }
 // Sizes returns the size of the local caches now, and the size at which they settle with the given rates, which may
 // be nil. An expired entry stays until it is replaced, so the TTL does not matter. The missing keys do not exist
 // unless they are written.
-func (l *Layer) Sizes(rates KeyRates, missing []wire.Key, sizeOf func(wire.Key) int64) (now, steady Size) {
-	l.EachCached(func(_ int, key wire.Key) {
-		now.Entries++
-		now.Bytes += float64(sizeOf(key))
-	})
-	if l == nil || l.disabled[FeatureCache] || rates == nil {
+func (l *Layer) Sizes(
+	rates KeyRates, reads Reads, missing []wire.Key, sizeOf func(wire.Key, Form) int64,
+) (now, steady Size) {
+	if l == nil {
+		return now, now
+	}
+	for _, c := range l.locals {
+		for _, s := range c.stores {
+			s.each(func(id replyID) {
+				now.Entries++
+				now.Bytes += float64(sizeOf(c.replies.key(id), c.replies.form(id, reads)))
+			})
+		}
+	}
+	if l.disabled[FeatureCache] || rates == nil {
 		return now, now
 	}
 	for _, c := range l.locals {
@@ -269,11 +294,11 @@ func (l *Layer) Sizes(rates KeyRates, missing []wire.Key, sizeOf func(wire.Key) 
 		}
 		cfg := *c.cfg
 		cfg.TTL = sim.Distribution{}
-		for _, class := range cfg.steadyClasses(l.usageOf(c, rates, neverWritten(missing, rates))) {
+		for _, class := range cfg.steadyClasses(l.usageOf(c, rates, reads, neverWritten(missing, rates))) {
 			copies := float64(class.cached * float64(c.processes.Count))
 			for _, key := range class.keys {
 				steady.Entries += copies
-				steady.Bytes += float64(copies * float64(sizeOf(key)))
+				steady.Bytes += float64(copies * float64(sizeOf(key, class.form)))
 			}
 		}
 	}
@@ -323,8 +348,9 @@ func (l *Layer) fillStores(c *local, classes []*keyClass, draws sim.Stream) {
 			return cmp.Or(cmp.Compare(b.idle, a.idle), cmp.Compare(a.key, b.key))
 		})
 		for _, e := range entries {
-			s.sketch.seed(e.key, e.class.reads/allReads)
-			l.env.Copies.Forget(s.put(0, e.key, e.expires, l.env.Copies.Copy(e.key, e.missed)))
+			id := c.replies.id(e.key, e.class.form)
+			s.sketch.seed(id, e.class.reads/allReads)
+			l.env.Copies.Forget(s.put(0, id, e.expires, l.env.Copies.Copy(e.key, e.missed)))
 		}
 	}
 }

@@ -8,14 +8,14 @@ import (
 // A store is the local cache of one process.
 type store struct {
 	capacity int
-	index    table           // position of each key in entries
+	index    table           // position of each reply in entries
 	entries  sim.Slab[entry] // a circular list in LRU order; entry 0 is its sentinel
 	sketch   *sketch         // nil unless the policy is TinyLFU
 }
 
-// An entry is a cached value.
+// An entry is a cached reply.
 type entry struct {
-	key     wire.Key
+	id      replyID
 	copy    uint32 // handle of the value in the CopyTracker
 	expires sim.Time
 
@@ -34,13 +34,13 @@ func newStore(c *Config) *store {
 // len returns the number of entries, including expired ones.
 func (s *store) len() int { return s.index.count }
 
-// get records an access to key and returns its entry, or nil if there is none.
+// get records an access to id and returns its entry, or nil if there is none.
 // The entry may have expired. The pointer is valid until the store next changes.
-func (s *store) get(key wire.Key) *entry {
+func (s *store) get(id replyID) *entry {
 	if s.sketch != nil {
-		s.sketch.add(key)
+		s.sketch.add(id)
 	}
-	i := s.index.get(key)
+	i := s.index.get(id)
 	if i == 0 {
 		return nil
 	}
@@ -51,44 +51,44 @@ func (s *store) get(key wire.Key) *entry {
 	return &s.entries.All[i]
 }
 
-// put stores a copy of key if the policy admits it. It returns the copy that was
+// put stores a copy under id if the policy admits it. It returns the copy that was
 // replaced, evicted or rejected, or 0 if there is none.
-func (s *store) put(now sim.Time, key wire.Key, expires sim.Time, copy uint32) (dropped uint32) {
-	if i := s.index.get(key); i != 0 {
+func (s *store) put(now sim.Time, id replyID, expires sim.Time, copy uint32) (dropped uint32) {
+	if i := s.index.get(id); i != 0 {
 		e := &s.entries.All[i]
 		dropped, e.copy, e.expires = e.copy, copy, expires
 		return dropped
 	}
 	if s.len() >= s.capacity {
 		victim := s.oldest()
-		if s.sketch != nil && victim.expires > now && s.sketch.estimate(key) <= s.sketch.estimate(victim.key) {
+		if s.sketch != nil && victim.expires > now && s.sketch.estimate(id) <= s.sketch.estimate(victim.id) {
 			return copy
 		}
-		dropped = s.remove(victim.key)
+		dropped = s.remove(victim.id)
 	}
-	i := s.entries.Add(entry{key: key, copy: copy, expires: expires})
+	i := s.entries.Add(entry{id: id, copy: copy, expires: expires})
 	s.pushFront(i)
-	s.index.set(key, i)
+	s.index.set(id, i)
 	return dropped
 }
 
-// remove deletes the entry for key and returns its copy, or 0 if there is none.
-func (s *store) remove(key wire.Key) (dropped uint32) {
-	i := s.index.get(key)
+// remove deletes the entry for id and returns its copy, or 0 if there is none.
+func (s *store) remove(id replyID) (dropped uint32) {
+	i := s.index.get(id)
 	if i == 0 {
 		return 0
 	}
 	dropped = s.entries.All[i].copy
 	s.unlink(i)
-	s.index.remove(key)
+	s.index.remove(id)
 	s.entries.Free(i)
 	return dropped
 }
 
-// eachKey calls f for every key, starting with the most recently used.
-func (s *store) eachKey(f func(wire.Key)) {
+// each calls f for every entry, starting with the most recently used.
+func (s *store) each(f func(replyID)) {
 	for i := s.entries.All[0].older; i != 0; i = s.entries.All[i].older {
-		f(s.entries.All[i].key)
+		f(s.entries.All[i].id)
 	}
 }
 

@@ -124,8 +124,8 @@ func TestLRUExactly(t *testing.T) {
 			}
 		}
 		list = append(list, key)
-		if c.oldest().key != list[0] || c.len() != len(list) {
-			t.Fatalf("request %d: oldest %d of %d, want %d of %d", i, c.oldest().key, c.len(), list[0], len(list))
+		if c.oldest().id != list[0] || c.len() != len(list) {
+			t.Fatalf("request %d: oldest %d of %d, want %d of %d", i, c.oldest().id, c.len(), list[0], len(list))
 		}
 	}
 }
@@ -148,8 +148,8 @@ func TestStoreReturnsCopies(t *testing.T) {
 			case 0:
 				release(c.remove(key))
 			case 1:
-				if e := c.get(key); e != nil && (e.key != key || !held[e.copy]) {
-					t.Fatalf("key %d has copy %d of key %d", key, e.copy, e.key)
+				if e := c.get(key); e != nil && (e.id != key || !held[e.copy]) {
+					t.Fatalf("key %d has copy %d of key %d", key, e.copy, e.id)
 				}
 			default:
 				held[copy] = true

@@ -55,8 +55,9 @@ func (c *Client) Serve(now sim.Time, ref sim.Ref, process int) {
 		// This ID gives the forwarded command the random draws it would have had without a proxy.
 		Op: wire.Op{ID: wire.OpID(m.DrawIndex() >> 2), Command: m.Command, Kind: m.Command.Kind(),
 			Keys: m.Keys, Key: m.Key, Slot: m.Slot, ValueBytes: uint32(m.Size), Count: m.Arg, TTL: m.TTL,
-			Length: m.Length(), ExtraBytes: m.KeyLenDelta - gen.KeyLenDelta},
+			Length: m.Length(), ExtraBytes: m.KeyLenDelta - gen.KeyLenDelta,
+			WithScores: m.Flags&wire.FlagWithScores != 0},
 		process: uint16(process), relayedRequest: ref,
-		flags: m.Flags & (wire.FlagLock | wire.FlagRefill | wire.FlagCached | wire.FlagWithScores),
+		flags: m.Flags & (wire.FlagLock | wire.FlagRefill | wire.FlagCached),
 	}})
 }

@@ -61,6 +61,8 @@ type Config struct {
 
 	// KeyRates describes the traffic before the run, which decides what caches start with. It may be nil.
 	KeyRates cache.KeyRates
+	// Reads says what the cacheable commands in KeyRates and SustainedRates ask for.
+	Reads cache.Reads
 	// LoadRisesAt, if not nil, is the first time at which the workloads do more than they did before the run.
 	LoadRisesAt *sim.Time
 	PoolSizes   []int32 // see [client.Client.RecallPoolSizes]; may be nil

@@ -287,7 +287,7 @@ func TestTrackingTableIsBounded(t *testing.T) {
 	}
 }
 
-func cachedEntries(c *client.Client) (n int) {
-	c.LocalCache.EachCached(func(int, wire.Key) { n++ })
-	return n
+func cachedEntries(c *client.Client) int {
+	now, _ := c.LocalCache.Sizes(nil, nil, nil, func(wire.Key, cache.Form) int64 { return 0 })
+	return int(now.Entries)
 }

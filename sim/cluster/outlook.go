@@ -118,7 +118,7 @@ func (cl *Cluster) DataBytes(i int) float64 {
 // project sets cl.Outlooks and the size of the local caches. Call it at the end of the measured interval.
 func (cl *Cluster) project() {
 	c := &cl.Config
-	cl.Cached, cl.SteadyCached = cl.Client.LocalCache.Sizes(c.SustainedRates, c.uncacheable(), c.cachedBytes)
+	cl.Cached, cl.SteadyCached = cl.Client.LocalCache.Sizes(c.SustainedRates, c.Reads, c.uncacheable(), c.cachedBytes)
 	if !c.countsMemory() {
 		return
 	}
@@ -158,12 +158,16 @@ func (cl *Cluster) project() {
 	}
 }
 
-// cachedBytes returns the size of key in a local cache, or 0 if it is unknown.
-func (c *Config) cachedBytes(key wire.Key) int64 {
+// cachedBytes returns the size of a reply in a local cache, or 0 if it is unknown.
+func (c *Config) cachedBytes(key wire.Key, form cache.Form) int64 {
 	if c.Keys.Values == nil {
 		return 0
 	}
-	return int64(c.Keys.Values[key]) + c.Keys.NameBytes(key)
+	var elements uint32
+	if c.Keys.Elements != nil {
+		elements = c.Keys.Elements[key]
+	}
+	return form.Bytes(c.Keys.Values[key], elements) + c.Keys.NameBytes(key)
 }
 
 // needsRates reports whether the writes decide how many keys of set exist, or how many of them can be evicted.

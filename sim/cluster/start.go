@@ -40,7 +40,7 @@ func (c *Config) ratesPastClients() cache.KeyRates {
 			continue
 		}
 		seen = append(seen, local)
-		usage := cache.Usage{Processes: local.processes, Rates: rates,
+		usage := cache.Usage{Processes: local.processes, Rates: rates, Reads: c.Reads,
 			Serves: func(workload int) bool { return c.cacheOf(workload) == local }}
 		if c.Client.Reserved > 0 {
 			usage.ProcessesOf = func(workload int) wire.ProcessRange { return c.cacheOf(workload).processes }
@@ -56,7 +56,7 @@ func (c *Config) ratesAtNodes() cache.KeyRates {
 		return c.ratesPastClients()
 	}
 	workers := wire.ProcessRange{Count: c.callerConfig().Processes}
-	return c.Proxy.Cache.Misses(cache.Usage{Processes: workers, Rates: c.ratesPastClients(),
+	return c.Proxy.Cache.Misses(cache.Usage{Processes: workers, Rates: c.ratesPastClients(), Reads: c.Reads,
 		Serves: func(int) bool { return true }})
 }
 
@@ -159,7 +159,7 @@ func (cl *Cluster) fillCaches() {
 	}
 	fill := func(owner *client.Client, rates cache.KeyRates) {
 		if owner.LocalCache != nil && !owner.Config().ColdStart {
-			cl.ExtraMisses += owner.LocalCache.FillSteady(rates, c.uncacheable())
+			cl.ExtraMisses += owner.LocalCache.FillSteady(rates, c.Reads, c.uncacheable())
 		}
 	}
 	fill(cl.Client, c.KeyRates)

@@ -301,8 +301,8 @@ func (c Command) ReadsAll() bool { return c.Complexity() == Linear && commands[c
 // GetsStrings reports whether c is GET or MGET, the reads whose misses an application loads from its database.
 func (c Command) GetsStrings() bool { return c == GET || c == MGET }
 
-// IsCacheable reports whether a local cache can keep each value of the reply to c under its key alone, which holds
-// for GET, MGET and reads of a whole collection or of a range of ranks, such as the top 100.
+// IsCacheable reports whether a local cache can keep the reply to c, which holds for GET, MGET and reads of a whole
+// collection or of a range of ranks, such as the top 100. A run does not know which members other reads name.
 func (c Command) IsCacheable() bool {
 	return c.GetsStrings() ||
 		!c.Writes() && !c.IsMultiKey() && (c.ReadsAll() || c.Syntax().Count == CountRange && c.ReturnsValues())

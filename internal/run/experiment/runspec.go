@@ -501,6 +501,7 @@ func (p *runSpec) assemble(seed uint64, dumps []cluster.Dump, f *foresight) (cl 
 		Placement: s.Cluster.NodePlacement(),
 		Keys:      p.keys, Scripts: p.scripts(), LoadRisesAt: new(s.LoadRisesAt()), PoolSizes: p.poolSizes,
 		KeySets: p.keySets, KeyRates: p.keyRates(s.InitialRate), SustainedRates: p.keyRates(s.SustainedRate),
+		Reads: p.cacheableReads(),
 	}
 	c.Node.ExtraData, c.Node.ExtraKeySize = s.Cluster.ExtraData, s.Cluster.ExtraKeySize
 	c.MemoryLimit, c.InContainer = s.TotalMemory(), s.Node.MemoryLimit > 0

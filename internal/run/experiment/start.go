@@ -32,6 +32,19 @@ func (p *runSpec) keyRates(rateOf func(*scenario.Workload) float64) cache.KeyRat
 	}
 }
 
+// cacheableReads returns the reads in the workloads' mixes that a local cache can answer.
+func (p *runSpec) cacheableReads() (all cache.Reads) {
+	for i, w := range p.workloads {
+		for _, c := range w.Spec.Sent() {
+			if c.IsCacheable() {
+				form := cache.FormOf(&wire.Op{Command: c, Count: w.Spec.CountOf(c), WithScores: w.Spec.WithScores})
+				all = append(all, cache.Read{Form: form, Workload: i * workloads.MaxLoads, Keys: w.IDs})
+			}
+		}
+	}
+	return all
+}
+
 // describeKeySets returns the description of each range of keys under the current settings.
 func (p *runSpec) describeKeySets() (sets []cluster.KeySet) {
 	for i, r := range p.strategy.Settings.KeyRanges() {

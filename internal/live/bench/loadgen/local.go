@@ -8,6 +8,7 @@ import (
 	"github.com/hashicorp/golang-lru/v2/simplelru"
 
 	"hotslot/sim"
+	"hotslot/sim/cache"
 	"hotslot/sim/wire"
 )
 
@@ -52,9 +53,19 @@ type localState struct {
 	workload *Workload
 	random   *rand.Rand
 	ttl      *sim.Quantiles
-	caches   []*simplelru.LRU[wire.Key, time.Duration] // when each value expires
+	caches   []*simplelru.LRU[cachedReply, time.Duration] // when each value expires
 	buffers  []map[member]*Operation
 	flushes  int // so far, by all processes
+}
+
+// A cachedReply identifies an entry of a local cache. All reads of a workload with one command have the same form.
+type cachedReply struct {
+	key     wire.Key
+	command wire.Command
+}
+
+func replyTo(c wire.Command, key wire.Key) cachedReply {
+	return cachedReply{key, cache.FormOf(&wire.Op{Command: c}).Command}
 }
 
 // A member is a string, or one element of a collection.
@@ -66,7 +77,7 @@ type member struct {
 func newLocalState(w *Workload, random *rand.Rand) *localState {
 	s := &localState{workload: w, random: random, ttl: w.cache.TTL.Quantiles()}
 	for range w.processes {
-		values, _ := simplelru.NewLRU[wire.Key, time.Duration](max(1, w.cache.Entries), nil) // fails only for size 0
+		values, _ := simplelru.NewLRU[cachedReply, time.Duration](max(1, w.cache.Entries), nil) // fails only for size 0
 		s.caches = append(s.caches, values)
 		s.buffers = append(s.buffers, map[member]*Operation{})
 	}
@@ -79,7 +90,9 @@ func (s *localState) intercept(op *Operation) *Operation {
 	values := s.caches[process]
 	if op.Command.Writes() && w.cache.DropsOwnWrites() {
 		for _, ref := range op.Refs {
-			values.Remove(ref.Key)
+			for _, c := range w.Sent {
+				values.Remove(replyTo(c, ref.Key))
+			}
 		}
 	}
 	switch {
@@ -89,9 +102,10 @@ func (s *localState) intercept(op *Operation) *Operation {
 	case w.cache.Entries > 0 && op.Command.IsCacheable():
 		var wanted []wire.KeyRef
 		for _, ref := range op.Refs {
-			if expires, found := values.Get(ref.Key); !found || op.Due >= expires && w.cache.TTL.Mean() > 0 {
+			reply := replyTo(op.Command, ref.Key)
+			if expires, found := values.Get(reply); !found || op.Due >= expires && w.cache.TTL.Mean() > 0 {
 				jitter := 1 + w.cache.Jitter*(2*s.random.Float64()-1)
-				values.Add(ref.Key, op.Due+time.Duration(jitter*float64(s.ttl.At(s.random.Uint64()))))
+				values.Add(reply, op.Due+time.Duration(jitter*float64(s.ttl.At(s.random.Uint64()))))
 				wanted = append(wanted, ref)
 			}
 		}
