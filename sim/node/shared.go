@@ -138,7 +138,7 @@ func (s *Shared) init() {
 	}
 	s.replyClass = normal(serverstats.Writes, false)
 	s.monitorClass = normal(serverstats.Monitors, true)
-	s.trackingClass = normal(serverstats.Writes, true)
+	s.trackingClass = normal(serverstats.Invalidations, true)
 	s.monitorClass.Uncapped = !s.Behavior.LimitsReplicaWrites // writeToClient treats a monitor as a replica.
 	s.savePoints, _ = ParseSave(s.Save)                       // The scenario loader has validated it.
 	s.lag, s.fsync = s.ReplicationLag.Quantiles(), s.FsyncLatency.Quantiles()

@@ -15,12 +15,13 @@ type Category uint16
 const (
 	EventLoop      Category = iota // fixed cost of each iteration
 	Reads                          // reading from clients
-	Commands                       // rejecting commands, client tracking, and serving blocked clients
+	Commands                       // rejecting commands, tracking reads, and serving blocked clients
 	Writes                         // writing to clients
 	Accepts                        // accepting connections
 	Handshakes                     // TLS handshakes
 	FanOut                         // delivering published messages to subscribers
 	Monitors                       // feeding MONITOR clients
+	Invalidations                  // sending the invalidation messages of CLIENT TRACKING
 	Cron                           // fixed cost of serverCron and clusterCron, and active rehashing
 	Expiration                     // deleting expired keys
 	Eviction                       // enforcing maxmemory

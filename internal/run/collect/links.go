@@ -100,7 +100,9 @@ func (r *Run) OtherTraffic(l Link) (serverstats.Category, float64) {
 		commands += float64(work[k].Count * l.Bytes(&work[k]))
 	}
 	other, cause := max(0, total-commands), serverstats.Replication
-	for _, c := range []serverstats.Category{serverstats.FanOut, serverstats.Migration, serverstats.Monitors} {
+	for _, c := range []serverstats.Category{
+		serverstats.FanOut, serverstats.Migration, serverstats.Monitors, serverstats.Invalidations,
+	} {
 		if usage.Work(c) > usage.Work(cause) {
 			cause = c
 		}

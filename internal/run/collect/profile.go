@@ -51,6 +51,7 @@ var workNames = map[serverstats.Category]string{
 	serverstats.Flushes: "FLUSHALL", serverstats.InjectedStalls: "a stall",
 	serverstats.Throttled: "throttling by the CPU limit", serverstats.CoreWait: "waiting for a core",
 	serverstats.MachinePauses: "a pause of the machine",
+	serverstats.Invalidations: "sending invalidations to local caches",
 }
 
 // WorkName returns a noun phrase for a [Work.Category].

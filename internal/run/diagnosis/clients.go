@@ -115,14 +115,6 @@ var (
 		Indicator: metric.StaleRate,
 		Doc:       "replicas or local caches return outdated values",
 	}, detectStaleReads)
-
-	_ = define(Rule{
-		Name:    rule.Tracking,
-		Title:   "client tracking",
-		Area:    result.Clients,
-		Metrics: []metric.ID{metric.TrackingKeys, metric.TrackingItems, metric.Invalidations},
-		Doc:     "CLIENT TRACKING takes more memory or sends more invalidations than an SLO allows",
-	}, func(p *pass) { p.reportMeasured("client tracking costs too much", p.rule.Metrics...) })
 )
 
 // clientWait returns the share of the delay that is spent in the client, for a rule that has evidence

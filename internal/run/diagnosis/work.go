@@ -10,6 +10,7 @@ import (
 	"hotslot/internal/run/collect"
 	"hotslot/result"
 	"hotslot/sim"
+	"hotslot/sim/cache"
 	"hotslot/sim/checker"
 	"hotslot/sim/client"
 	"hotslot/sim/clientstats"
@@ -52,6 +53,14 @@ var (
 	_ = define(threadRule(Rule{Name: rule.FanOut, Title: "pub/sub fan-out",
 		Doc: "delivering published messages to subscribers occupies a node"}),
 		onWork(serverstats.FanOut, describeFanOut))
+
+	_ = define(threadRule(Rule{
+		Name:    rule.Tracking,
+		Title:   "client tracking",
+		Metrics: []metric.ID{metric.TrackingKeys, metric.TrackingItems, metric.Invalidations},
+		Doc: "sending invalidations occupies a node, " +
+			"or CLIENT TRACKING takes more memory or sends more invalidations than an SLO allows",
+	}), detectTracking)
 
 	_ = define(threadRule(Rule{
 		Name:  rule.Fork,
@@ -101,6 +110,21 @@ func detectClusterBus(p *pass) {
 	for _, f := range p.reportMeasured("the cluster bus has too much traffic", p.rule.Metrics...) {
 		describe(f)
 	}
+}
+
+func detectTracking(p *pass) {
+	onWork(serverstats.Invalidations, describeInvalidations)(p)
+	p.reportMeasured("client tracking costs too much", p.rule.Metrics...)
+}
+
+// describeInvalidations adds how many invalidations there are, and the setting that asks for them.
+func describeInvalidations(t *thread, f *finding) {
+	all := t.cl.Config.Workloads
+	path := t.findCache(all, (*cache.Config).Tracks)
+	isBroadcast := t.findCache(all, func(c *cache.Config) bool { return c.Invalidate == cache.InvalidateBroadcast }) != ""
+	f.add(true, "; the nodes send %s per second", count("invalidations", t.s.Cost.Invalidations, "invalidation")).
+		setting(path != "", path.Join("invalidate"), "each write notifies every process%s (%s.invalidate)",
+			either(isBroadcast, "", " that has read its key"), path)
 }
 
 // describeFlush adds that the flush is undone if a replica replaces the node before it receives the command.
