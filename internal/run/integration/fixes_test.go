@@ -99,6 +99,9 @@ var paperMitigations = []struct {
 		c.send(c.key, c.reads+hasWrites*paperProcesses/paperInterval)
 	}},
 	{"local cache", "set", "", "cache = { entries = 9, ttl = T }", func(c *paperCase) {
+		c.send(c.key, c.writes+paperProcesses/(paperInterval+paperProcesses/c.reads))
+	}},
+	{"own writes", "set", "", `cache = { entries = 9, ttl = T, invalidate = "own-writes" }`, func(c *paperCase) {
 		// An entry lasts until it expires or its own process writes, and the next read then misses.
 		reads, writes := c.reads/paperProcesses, c.writes/paperProcesses
 		lifetime := (1 - math.Exp(-writes*paperInterval)) / writes

@@ -28,6 +28,25 @@ func build(t *testing.T, settings string) []*Workload {
 	return all
 }
 
+// Of 1,000 operations, a process without invalidation sends each of its two reads once. If it drops its own writes, a
+// read misses if a write is more recent than the same read, which holds for two thirds of about 500.
+func TestCacheAndOwnWrites(t *testing.T) {
+	for invalidate, want := range map[string][2]int{"none": {2, 2}, "own-writes": {290, 380}} {
+		all := build(t, `kind = "keys", keys = "k", type = "zset", elements = 20, rate = "1k/s", `+
+			`mix = { zrange = 0.25, zrevrange = 0.25, zincrby = 0.5 }, `+
+			`cache = { entries = 2, invalidate = "`+invalidate+`" }`)
+		reads := 0
+		for op := range Intercept(Operations(all, 1, time.Second), all, 1, time.Second) {
+			if !op.IsLocal && !op.Command.Writes() {
+				reads++
+			}
+		}
+		if reads < want[0] || reads > want[1] {
+			t.Errorf("%s: %d reads were sent, want %d to %d", invalidate, reads, want[0], want[1])
+		}
+	}
+}
+
 // Operations are due at 1, 2, ... 100 ms.
 func TestCommandsThatAreSent(t *testing.T) {
 	const length = 100500 * time.Microsecond
