@@ -1,8 +1,11 @@
 package advice
 
 import (
+	"math"
 	"slices"
+	"time"
 
+	"hotslot/internal/metric"
 	"hotslot/internal/patch"
 	"hotslot/internal/scenario"
 	"hotslot/result"
@@ -32,6 +35,32 @@ func (p *problem) setInCaches(key patch.Path, value any, cond func(*cache.Config
 		plus(p.eachWorkload(func(w *scenario.Workload) edit {
 			return set(key, value).onlyIf(w.Cache != nil && cond(w.Cache))
 		}))
+}
+
+// freshTTL returns a TTL that keeps the cached reads of w within the SLO's limits on their age. It is half of
+// the lowest, which leaves room for jitter. Without such a limit, it is the longest duration.
+func (p *problem) freshTTL(w *scenario.Workload) time.Duration {
+	ttl := time.Duration(math.MaxInt64)
+	for _, t := range p.outcome.SLO.Thresholds {
+		if t.Caps(metric.StaleAge, metric.StaleAgeMax) && t.Quantity.CountsStaleReadsOf(w.Name) && t.Limit > 0 {
+			ttl = min(ttl, time.Duration(t.Limit)*time.Microsecond/2)
+		}
+	}
+	return ttl
+}
+
+// shortenCacheTTL applies freshTTL to the local caches that rely on expiry.
+func (p *problem) shortenCacheTTL() edit {
+	shared := time.Duration(math.MaxInt64)
+	own := p.eachWorkload(func(w *scenario.Workload) edit {
+		ttl := p.freshTTL(w)
+		isTooLong := p.CacheOf(w).Entries > 0 && p.StaleTime(w) > ttl
+		if isTooLong && w.Cache == nil {
+			shared = min(shared, ttl)
+		}
+		return set("cache.ttl", ttl).onlyIf(isTooLong && w.Cache != nil)
+	})
+	return set("client.cache.ttl", shared).onlyIf(shared < math.MaxInt64).plus(own)
 }
 
 // coalesceReads turns on request coalescing for the culprit. That affects other workloads only if

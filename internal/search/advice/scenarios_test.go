@@ -42,6 +42,7 @@ var shippedCases = []adviceCase{
 	{file: "local-cache", works: "local-cache", slo: "node.utilization.max < 10%"},
 	{file: "copies-of-a-hot-key", works: "local-cache key-copies"},
 	{file: "local-cache-staleness", strategy: "ttl-1s", works: "cache-invalidation", slo: "stale.rate < 0.1%"},
+	{file: "local-cache-staleness", strategy: "ttl-5s", works: "shorter-cache-ttl", slo: "stale.age.max < 200ms"},
 	{file: "cache-avalanche", works: "ttl-jitter"},
 	{file: "write-hot-key", works: "sharded-counter"},
 	{file: "big-key-vs-hot-key", strategy: "big", works: "smaller-reads smaller-collections", slo: "p99 < 50ms"},

@@ -247,6 +247,12 @@ var cacheMitigations = []mitigation{{
 			onlyIf(written && p.outcome.Client.HitRate < 0.2)
 	},
 }, {
+	name:     "shorter-cache-ttl",
+	relieves: resources{resource.Freshness},
+	when:     "a local cache relies on expiry, and the SLO limits the age of stale reads",
+	change:   "lower the TTL of the local cache to half of the age that the SLO allows",
+	apply:    (*problem).shortenCacheTTL,
+}, {
 	name:     "cache-invalidation",
 	relieves: resources{resource.Freshness},
 	when:     "a local cache relies on expiry",

@@ -459,7 +459,7 @@ func (p *problem) neverSplits(w *scenario.Workload) bool {
 }
 
 // cacheTTL returns the TTL for a local cache: 100 ms, or for a few keys, long enough for
-// each process to read each of them 20 times.
+// each process to read each of them 20 times. It stays within the SLO.
 func (p *problem) cacheTTL() time.Duration {
 	w, seconds := p.culprit, 0.1
 	needed := 20 * float64(p.ProcessesOf(w)*numKeys(w)) / p.rateOf(w)
@@ -469,7 +469,7 @@ func (p *problem) cacheTTL() time.Duration {
 	if p.strength > 1 {
 		seconds *= 10
 	}
-	return min(roundDuration(seconds), maxCacheTTL)
+	return min(roundDuration(seconds), maxCacheTTL, p.freshTTL(w))
 }
 
 // isOnReplica reports whether the node that the cause affects most started as a replica.
