@@ -71,7 +71,7 @@ func TestStartResemblesALongRun(t *testing.T) {
 	}{
 		{`client.cache = { entries = 1000 }`, mixed, []string{hits, stale}},
 		{`client.cache = { entries = 500, policy = "tinylfu" }`, mixed, []string{hits}},
-		{`client.cache = { entries = 1e5, ttl = "8s" }`, mixed, []string{hits, stale, age}},
+		{`seeds = 8; client.cache = { entries = 1e5, ttl = "8s" }`, mixed, []string{hits, stale, age}},
 		{`client.cache = { entries = 1e5, ttl = "8s", invalidate = "own-writes" }`, mixed, []string{hits, stale, age}},
 		{`client.cache = { entries = 1000 }`,
 			zipf + `type = "zset"; elements = 20; mix = { zrange = 0.5, zrevrange = 0.5 }`, []string{hits}},
