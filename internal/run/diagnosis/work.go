@@ -121,7 +121,10 @@ func detectTracking(p *pass) {
 func describeInvalidations(t *thread, f *finding) {
 	all := t.cl.Config.Workloads
 	path := t.findCache(all, (*cache.Config).Tracks)
-	isBroadcast := t.findCache(all, func(c *cache.Config) bool { return c.Invalidate == cache.InvalidateBroadcast }) != ""
+	isBroadcast := t.findCache(
+		all,
+		func(c *cache.Config) bool { return c.Invalidate == cache.InvalidateBroadcast },
+	) != ""
 	f.add(true, "; the nodes send %s per second", count("invalidations", t.s.Cost.Invalidations, "invalidation")).
 		setting(path != "", path.Join("invalidate"), "each write notifies every process%s (%s.invalidate)",
 			either(isBroadcast, "", " that has read its key"), path)
