@@ -38,7 +38,7 @@ type Config struct {
 	Coalesce Coalesce      `toml:"coalesce" default:"off" choices:"off, wait, stale" about:"what a read does when the same read is already in flight: off sends it anyway, wait shares the reply, stale uses the expired value"`
 	StaleFor time.Duration `toml:"stale_for" about:"how long after expiry a value may still be served with coalesce = \"stale\""`
 
-	Invalidate      Invalidate `toml:"invalidate" default:"none" choices:"none, own-writes, tracking, broadcast" about:"what removes a value before it expires: with none, no write does; with own-writes, a write by the same process; with tracking (CLIENT TRACKING) and broadcast (its BCAST mode), any write"`
+	Invalidate      Invalidate `toml:"invalidate" default:"none" choices:"none, own-writes, tracking, broadcast" about:"which writes remove a cached value: none, the process's own, or all, through CLIENT TRACKING or its BCAST mode (broadcast)"`
 	TrackingKeysMax int        `toml:"tracking_table_max_keys" default:"1000000" range:"0 to 50000000" directive:"tracking-table-max-keys" about:"maximum keys that a node tracks with invalidate = \"tracking\"; 0 means no limit"`
 }
 
