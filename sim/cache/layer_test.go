@@ -166,7 +166,7 @@ func (h *harness) check(t *testing.T, want ...string) {
 }
 
 func TestHitExpiryAndOwnWrite(t *testing.T) {
-	h := newHarness(Config{Entries: 4, TTL: sim.Constant(10 * ms)}, Origin{})
+	h := newHarness(Config{Entries: 4, TTL: sim.Constant(10 * ms), Invalidate: InvalidateOwnWrites}, Origin{})
 	h.do(1*ms, wire.GET, 5)
 	h.overwritten = sim.Time(3 * ms)
 	h.do(5*ms, wire.GET, 5)
@@ -210,6 +210,18 @@ func TestCoalescedReadsShareAnError(t *testing.T) {
 	h.do(3*ms, wire.GET, 5)
 	h.check(t, "1ms GET 5", "1ms GET 6", "2ms op0 CLUSTERDOWN", "2ms op1 CLUSTERDOWN", "2ms op3 CLUSTERDOWN",
 		"2ms op2 CLUSTERDOWN", "3ms GET 5", "4ms op4 CLUSTERDOWN")
+}
+
+// A read counts as coalesced in the window in which it counts as stale, even if its reply comes after that.
+func TestCoalescedReadCountsAtItsStart(t *testing.T) {
+	h := newHarness(Config{Coalesce: CoalesceWait}, Origin{})
+	h.overwritten = 0
+	h.do(time.Second-ms/2, wire.GET, 5)
+	h.do(time.Second-ms/4, wire.GET, 5)
+	h.sched.Run(sim.Time(2 * time.Second))
+	if m := &h.recorder.Measured; m.Coalesced != 1 || m.Stale != 1 {
+		t.Errorf("%d of %d coalesced reads are stale, want 1 of 1", m.Stale, m.Coalesced)
+	}
 }
 
 func TestStampedeLock(t *testing.T) {
@@ -317,7 +329,7 @@ func TestFlushIDsAreIndependent(t *testing.T) {
 	}
 }
 
-func (l *Layer) cachedEntries() (n int) {
-	l.EachCached(func(int, wire.Key) { n++ })
-	return n
+func (l *Layer) cachedEntries() int {
+	now, _ := l.Sizes(nil, nil, nil, func(wire.Key, Form) int64 { return 0 })
+	return int(now.Entries)
 }

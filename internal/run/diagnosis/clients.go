@@ -115,14 +115,6 @@ var (
 		Indicator: metric.StaleRate,
 		Doc:       "replicas or local caches return outdated values",
 	}, detectStaleReads)
-
-	_ = define(Rule{
-		Name:    rule.Tracking,
-		Title:   "client tracking",
-		Area:    result.Clients,
-		Metrics: []metric.ID{metric.TrackingKeys, metric.TrackingItems, metric.Invalidations},
-		Doc:     "CLIENT TRACKING takes more memory or sends more invalidations than an SLO allows",
-	}, func(p *pass) { p.reportMeasured("client tracking costs too much", p.rule.Metrics...) })
 )
 
 // clientWait returns the share of the delay that is spent in the client, for a rule that has evidence
@@ -448,7 +440,7 @@ func (p *pass) reportStaleReads(w *result.Workload, subjects []result.Ref) {
 	f.setting(readFrom != "", readFrom,
 		`with %s "%s", reads go to replicas, which lag behind their primaries`, readFrom, policy).
 		setting(expiring != "", expiring.Join("invalidate"),
-			"each process keeps cached values until they expire, even if another process changes them "+
+			"each process keeps cached values until they expire, even if they are overwritten "+
 				"(%s.invalidate)", expiring)
 }
 
