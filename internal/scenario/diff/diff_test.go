@@ -177,8 +177,9 @@ cluster.replicas = 1
 
 		`workload.a.keys = "{k}:%d"; workload.b.keys = "{k}:%d"`: "",
 		`workload.c = { shards = 4, independent_shards = true }`: "only if each read of c needs only one of the shards",
-		`workload.d.value_size = "10B"`:                          "only if d can do with 10% of its data",
 		`workload.a.wait_replicas = 1`:                           "",
+
+		`workload.d.value_size = "10B"`: "only if the values of d can shrink to 10% of their size",
 
 		`workload.c = { purpose = "lock", wait_replicas = 0 }`: "c is a lock, which needs " +
 			string(workloads.Durability) + "; writes of c wait for 0 replicas instead of 1",

@@ -59,16 +59,17 @@ func isSplit(w *scenario.Workload) bool {
 	return w.Shards > 1 && !w.IndependentShards && !isMessaging
 }
 
-// withoutGuarantee has the caveat for a workload whose purpose is unknown. Each text follows the workload's name.
+// withoutGuarantee has the caveat for a workload whose purpose is unknown. Each text is a format for the names of
+// one or more workloads.
 var withoutGuarantee = []struct {
 	workloads.Guarantee
 	result.Caveat
 }{
-	{workloads.FreshReads, caveat("can tolerate stale reads").Caveat},
-	{workloads.WholeKeys, caveat("is not a lock, a limit or an ID").Caveat},
-	{workloads.WholeCollections, caveat("needs no atomicity across a collection").Caveat},
-	{workloads.Retention, caveat("can afford to lose old data").Caveat},
-	{workloads.Durability, priced(result.DataRisk, "can afford to lose writes in a crash").Caveat},
+	{workloads.FreshReads, caveat("%s can tolerate stale reads").Caveat},
+	{workloads.WholeKeys, caveat("no key of %s is a lock, a limit or an ID").Caveat},
+	{workloads.WholeCollections, caveat("%s can do without atomic commands on a whole collection").Caveat},
+	{workloads.Retention, caveat("%s can afford to lose old data").Caveat},
+	{workloads.Durability, priced(result.DataRisk, "%s can afford to lose writes in a crash").Caveat},
 }
 
 // caveats returns the prices of the chosen settings, and compares the guarantees that are given up with what the
@@ -98,14 +99,12 @@ func (v sides) caveats(chosen patch.Patch) (all result.Caveats) {
 		if unknown == nil {
 			continue
 		}
-		subject, predicate := text.List(slices.Sorted(slices.Values(unknown))), without.Text
-		if len(unknown) > 1 {
-			subject = "each of " + subject
-		}
+		names := text.List(slices.Sorted(slices.Values(unknown)))
+		condition := fmt.Sprintf(without.Text, names)
 		if g == workloads.FreshReads && age > 0 {
-			predicate = "can tolerate reads about " + text.Seconds(age.Seconds()) + " old"
+			condition = names + " can tolerate reads about " + text.Seconds(age.Seconds()) + " old"
 		}
-		all = all.With(result.Caveat{Kind: without.Kind, Text: "only if " + subject + " " + predicate})
+		all = all.With(result.Caveat{Kind: without.Kind, Text: "only if " + condition})
 	}
 	return all
 }
@@ -184,8 +183,8 @@ func (v sides) fewerAcks(chosen patch.Patch) (all []result.Caveat) {
 // lessForApplication returns a condition for each way in which a workload is chosen to get less from its keys, because
 // no run can check that the application could do with that.
 func (v sides) lessForApplication(chosen patch.Patch) (all []result.Caveat) {
-	size := func(w *scenario.Workload) float64 {
-		return float64(max(w.Count, len(w.KeyList))) * float64(max(1, w.Elements)) * float64(w.ValueSize)
+	values := func(w *scenario.Workload) float64 {
+		return float64(max(w.Count, len(w.KeyList))) * float64(max(1, w.Elements))
 	}
 	add := func(format string, args ...any) {
 		all = append(all, result.Caveat{Kind: result.Conditional, Text: "only if " + fmt.Sprintf(format, args...)})
@@ -196,14 +195,18 @@ func (v sides) lessForApplication(chosen patch.Patch) (all []result.Caveat) {
 		if was == nil || !chosen.Touches(patch.Workload(is.Name)) {
 			continue
 		}
-		share := size(is) / size(was)
+		share := values(is) / values(was)
 		if is.Prefill != nil && *is.Prefill < was.PrefillRatio() {
 			share *= *is.Prefill / was.PrefillRatio()
 		}
-		if share == 0 {
+		bytes := share * float64(is.ValueSize) / float64(was.ValueSize)
+		switch isSmaller := bytes < 1-rounding; {
+		case bytes == 0:
 			add("%s can do without its existing data", is.Name)
-		} else if share < 1-rounding {
-			add("%s can do with %s of its data", is.Name, text.Percent(share))
+		case isSmaller && share < 1-rounding:
+			add("%s can do with %s of its data", is.Name, text.Percent(bytes))
+		case isSmaller: // Compression loses nothing.
+			add("the values of %s can shrink to %s of their size", is.Name, text.Percent(bytes))
 		}
 		ttl, oldTTL := is.TTL.Mean().Seconds(), was.TTL.Mean().Seconds()
 		if ttl > 0 && (oldTTL == 0 || ttl < (1-rounding)*oldTTL) {
