@@ -539,6 +539,8 @@ type Series struct {
 	Moved      []float64 `json:"moved"`  // MOVED replies per second; likewise for Ask and TryAgain
 	Ask        []float64 `json:"ask"`
 	TryAgain   []float64 `json:"tryagain"`
+	// Offered counts the operations per second that are due to start. Results of version 1.0 lack it.
+	Offered []float64 `json:"offered_load,omitempty"`
 	// index of the first bucket that is entirely after the warm-up
 	FirstMeasured int `json:"first_measured_bucket"`
 

@@ -250,6 +250,7 @@ func (cs *clientStats) series(g *group, buckets int) result.Series {
 			answered += f.replies[i]
 		}
 		s.Throughput = append(s.Throughput, ratio(answered, to.Sub(from).Seconds()))
+		s.Offered = append(s.Offered, perSecond(g.started(from, to), from, to))
 		w := g.window(from, to)
 		s.P99 = append(s.P99, micros(w.Quantile(0.99)))
 		s.Errors = append(s.Errors, perSecond(g.failedIn(from, to, ""), from, to))
