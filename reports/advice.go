@@ -341,7 +341,7 @@ func describeCatch(s *result.Strategy) string {
 }
 
 // instruction joins the changes of an option.
-func instruction(changes []string) string { return strings.Join(changes, ". Also, ") }
+func instruction(changes []string) string { return text.AsWritten(strings.Join(changes, ". Also, ")) }
 
 // withCaveats returns clause, followed by the caveats in parentheses.
 func withCaveats(clause string, caveats []string) string {

@@ -64,7 +64,7 @@ func describeAction(s, base *result.Strategy) (action string, isInWords bool) {
 		return s.Description, true
 	}
 	phrases, settings := describeChanges(s, base)
-	return strings.Join(append(phrases, settings...), "; "), phrases != nil && settings == nil
+	return text.AsWritten(strings.Join(append(phrases, settings...), "; ")), phrases != nil && settings == nil
 }
 
 // DescribeLoad returns a sentence with the load that the strategies of r ran at, or "" if they have no workload.

@@ -32,5 +32,8 @@ func describeLayout(l result.Layout) string {
 	if len(l.Workloads) > 1 {
 		msg += ", used by " + text.List(l.Workloads)
 	}
-	return msg
+	return text.AsWritten(msg)
 }
+
+// keyName returns the name of a key for display.
+func keyName(name string) string { return text.Clean(text.AsWritten(name)) }

@@ -5,7 +5,6 @@ import (
 	"math"
 	"slices"
 
-	"hotslot/internal/text"
 	"hotslot/result"
 )
 
@@ -157,7 +156,7 @@ func threadBreakdown(s *result.Strategy) *ThreadBreakdown {
 	}
 	rest := 1.0
 	for _, w := range p.Work[:min(maxParts, len(p.Work))] {
-		b.Parts = append(b.Parts, NamedShare{text.Clean(w.Name), w.Share})
+		b.Parts = append(b.Parts, NamedShare{keyName(w.Name), w.Share})
 		rest -= w.Share
 	}
 	if rest >= 0.005 {

@@ -75,7 +75,7 @@ const longWait = 100
 func OperationStory(o *result.Operation) Story {
 	back := o.Hops[len(o.Hops)-1].Received
 	s := Story{
-		Name:   fmt.Sprintf("%s %s: %s", o.Command, text.Clean(o.Key), text.Micros.Number(back-o.Issued)),
+		Name:   fmt.Sprintf("%s %s: %s", o.Command, keyName(o.Key), text.Micros.Number(back-o.Issued)),
 		Actors: []string{client},
 	}
 	if wait := o.FirstSent - o.Issued; wait > shortWait {
@@ -116,14 +116,14 @@ func describeWait(o *result.Operation, b *result.OtherWork) string {
 	if b.Cause != "" {
 		by := text.Capitalize(text.Clean(b.Cause))
 		if b.Cause == o.Command+" of "+o.Key {
-			by = text.Clean(fmt.Sprintf("Other %s calls on %s", o.Command, o.Key))
+			by = text.Clean(fmt.Sprintf("Other %s calls on %s", o.Command, keyName(o.Key)))
 		}
 		msg = append(msg, fmt.Sprintf("%s took %s of the wait.", by, text.Micros.Number(b.CauseMicros)))
 	}
 	if b.Commands > 0 {
 		others := "Meanwhile, the thread executed " + text.Plural(b.Commands, "other command")
 		if b.KeyShare > minNotableShare && b.Commands > 1 {
-			others += fmt.Sprintf(", %s of them for %s", text.Percent(b.KeyShare), text.Clean(b.Key))
+			others += fmt.Sprintf(", %s of them for %s", text.Percent(b.KeyShare), keyName(b.Key))
 		}
 		msg = append(msg, others+".")
 	}
@@ -143,7 +143,7 @@ func (s *Story) addHop(o *result.Operation, i int) {
 	case i > 0:
 		sent.Title = fmt.Sprintf("The client sends the command to %s.", h.Node)
 	default:
-		sent.Title = fmt.Sprintf("The client sends %s %s to %s.", o.Command, text.Clean(o.Key), h.Node)
+		sent.Title = fmt.Sprintf("The client sends %s %s to %s.", o.Command, keyName(o.Key), h.Node)
 		sent.Text = fmt.Sprintf("According to the client's slot map, this node serves slot %d.", o.Slot)
 	}
 	wait := h.Replied - h.Arrived - h.Execution

@@ -22,7 +22,7 @@ func LocateStretch(s *result.Stretch) string {
 // describeStretch is like [LocateStretch], but adds what is unusual about s.
 func describeStretch(s *result.Stretch) string {
 	return LocateStretch(s) + map[result.WorkPart]string{
-		result.BigKeyPart:     ", at the key " + s.Key,
+		result.BigKeyPart:     ", at the key " + keyName(s.Key),
 		result.HotSlotPart:    ", when a hot slot moves",
 		result.FullTargetPart: ", when a node is fullest",
 	}[s.Part]

@@ -132,7 +132,7 @@ func formatTradeOff(c result.TradeOff) string {
 	case result.SplitKeys:
 		return "no atomicity across the parts of a key"
 	case result.DroppedTag:
-		return "drops the hash tag {" + c.Subject + "}"
+		return "drops the hash tag {" + text.AsWritten(c.Subject) + "}"
 	case result.RenamedKeys:
 		return "renamed keys"
 	case result.OtherVersion:

@@ -48,6 +48,7 @@ func (b *binder) pinKeys(at *value, w *Workload) {
 }
 
 // pinned returns name if it hashes to slot, and otherwise adds a suffix to the part that is hashed.
+// Reports remove the suffix with text.AsWritten.
 func pinned(name string, slot int, standIns func(before, after string, wanted ...int) []string) string {
 	if int(slots.Of(name)) == slot {
 		return name

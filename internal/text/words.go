@@ -2,6 +2,7 @@ package text
 
 import (
 	"fmt"
+	"regexp"
 	"strings"
 	"unicode"
 	"unicode/utf8"
@@ -50,3 +51,9 @@ func FirstFew(names []string) string {
 	}
 	return fmt.Sprintf("%s and %d more", strings.Join(names[:most-1], ", "), len(names)-(most-1))
 }
+
+// pinSuffix matches what the setting slots adds to a key or a hash tag, so that it hashes to the given slot.
+var pinSuffix = regexp.MustCompile(`~key\d+`)
+
+// AsWritten returns s with the keys and hash tags in it named as in the scenario file.
+func AsWritten(s string) string { return pinSuffix.ReplaceAllString(s, "") }

@@ -44,7 +44,7 @@ func (p phrase) String() string {
 	for _, s := range p {
 		switch s.Unit {
 		case "":
-			b.WriteString(s.Text)
+			b.WriteString(text.AsWritten(s.Text))
 		case "%":
 			b.WriteString(text.Percent(s.Value))
 		case "x":
