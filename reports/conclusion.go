@@ -216,9 +216,13 @@ func describeKeepingUp(s *result.Strategy) string {
 // isLocal reports whether t is a latency that is too short for any round trip. It is then the time of a hit in a
 // local cache or of a buffered write, which is a constant of the model.
 func isLocal(t *result.Threshold) bool {
-	const shortestTrip = 1 // in microseconds
-	return t.Quantity.IsLatency() && 0 < t.Value && t.Value < shortestTrip
+	return t.Quantity.IsLatency() && isLocalTime(float64(t.Value))
 }
+
+func isLocalTime(micros float64) bool { return 0 < micros && micros < 1 }
+
+// localLatency takes the place of a latency for which [isLocal] holds.
+const localLatency = "under 1 µs"
 
 // localClause takes the place of the value of t, for which [isLocal] holds.
 func localClause(t *result.Threshold) string {

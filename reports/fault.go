@@ -16,10 +16,11 @@ func describeFault(s *result.Strategy, f *result.Fault, failed string) string {
 		damage = append(damage, failed+" operations fail")
 	}
 	if f.LostWrites > f.Unflushed {
-		damage = append(damage, "the cluster loses "+text.Plural(f.LostWrites-f.Unflushed, "acknowledged write"))
+		lost := text.Whole(f.LostWrites - f.Unflushed)
+		damage = append(damage, "the cluster loses "+text.Plural(lost, "acknowledged write"))
 	}
 	if f.Unflushed > 0 {
-		damage = append(damage, "clients fail to flush "+text.Plural(f.Unflushed, "acknowledged write"))
+		damage = append(damage, "clients fail to flush "+text.Plural(text.Whole(f.Unflushed), "acknowledged write"))
 	}
 	clauses := []string{triggerClause(s, &f.Trigger, f.Nodes)}
 	if f.Others > 0 {
@@ -36,9 +37,9 @@ func describeFault(s *result.Strategy, f *result.Fault, failed string) string {
 		}
 	}
 	if f.Failovers >= 0.5 && f.Recovered {
-		course += ", with " + text.Plural(f.Failovers, "failover")
+		course += ", with " + text.Plural(text.Whole(f.Failovers), "failover")
 	} else if f.Failovers >= 0.5 {
-		course += ", after " + text.Plural(f.Failovers, "failover")
+		course += ", after " + text.Plural(text.Whole(f.Failovers), "failover")
 	}
 	if damage != nil && len(f.Outages) > 1 {
 		course += "; during the outages, " + text.List(damage)

@@ -149,6 +149,9 @@ func (g Goal) Measure(r *result.Result, value func(*result.Strategy) result.Mean
 		if text.Finite(v.Value.Mean) {
 			v.Text, v.Rising = g.Unit.Short(v.Value.Mean), isRising(s, g.Quantity)
 		}
+		if g.Quantity.IsLatency() && isLocalTime(v.Value.Mean) {
+			v.Text = localLatency
+		}
 		if v.Rising {
 			v.Text += risingMark
 		}

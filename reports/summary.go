@@ -182,6 +182,9 @@ func explainingColumns(r *result.Result) (all []column) {
 		id == metric.BusiestNode || id == metric.LongestBusy
 	add(in.Metric != result.MetricKey{} && !isCovered, strings.ToUpper(in.Name), id, func(s *result.Strategy) string {
 		mean := text.IndicatorUnit(in).Number(float64(s.Indicator))
+		if in.Unit == "%" {
+			mean = text.MeasuredShare(result.One(float64(s.Indicator)))
+		}
 		if p, leading := s.Problem(), subjectOf(r).Cause(); p != nil && leading != nil && p.Rule == leading.Rule &&
 			in.Metric.ID.Info().IsUtilization {
 			return cmp.Or(formatEpisode(p, float64(s.Indicator)), mean)
@@ -227,6 +230,8 @@ func formatP99(s *result.Strategy) string {
 	switch {
 	case !s.HasLatency():
 		return text.Unknown
+	case isLocalTime(p99.Mean):
+		return localLatency
 	case s.Latency.Rising:
 		return text.Micros.Mean(p99) + risingMark
 	}
@@ -317,6 +322,9 @@ func strategies(r *result.Result, rows []*result.Strategy) text.Table {
 func formatLatency(us float64) string {
 	if us == 0 {
 		return text.Unknown
+	}
+	if isLocalTime(us) {
+		return localLatency
 	}
 	return text.Micros.Number(us)
 }

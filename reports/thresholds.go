@@ -100,6 +100,10 @@ func formatValue(t result.Threshold) string {
 	switch {
 	case t.Never:
 		return "never"
+	case isLocal(&t):
+		return localLatency
+	case t.Unit == "%" && text.MeasuredShare(t.Mean()) != text.MeasuredShare(result.One(float64(t.Limit))):
+		return text.About(t.IsProjected, text.MeasuredShare(t.Mean())) // Closer to the limit, every digit counts.
 	case t.Unit == "":
 		return text.About(t.IsProjected, text.Exact(t.Mean()))
 	}

@@ -126,9 +126,9 @@ func formatTradeOff(c result.TradeOff) string {
 	case result.CrossSlotErrors:
 		return text.Plural(n, "CROSSSLOT error")
 	case result.WritesLost:
-		return text.Plural(n, "lost write")
+		return text.Plural(text.Whole(n), "lost write")
 	case result.RepeatedIncrements:
-		return text.Plural(n, "repeated increment")
+		return text.Plural(text.Whole(n), "repeated increment")
 	case result.SplitKeys:
 		return "no atomicity across the parts of a key"
 	case result.DroppedTag:

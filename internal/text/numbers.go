@@ -221,6 +221,26 @@ func Percent(share float64) string {
 	return decimal(p, max(-4, min(0, Exponent(p, 2)-1)), 0) + "%"
 }
 
+// MeasuredShare formats a share for an answer, as in "0.001%", "11.2%" or "99.4%". Unlike [Share], it has two
+// significant digits below 1%, and one digit for the distance from 100%.
+func MeasuredShare(m result.Mean) string {
+	switch {
+	case m.Mean < 0.01:
+		return Share.Short(Round(m.Mean, 2))
+	case m.Mean > 0.99 && m.Mean < 1:
+		return Share.Short(1 - Round(1-m.Mean, 1))
+	}
+	return Share.Mean(m)
+}
+
+// Whole rounds the mean of a count over several runs. It keeps a mean below 1, which says that some runs have none.
+func Whole(n float64) float64 {
+	if n < 1 {
+		return n
+	}
+	return math.Round(n)
+}
+
 // Ratio formats a factor with two decimals below 10, and none from 10 up: "1.59", "24".
 func Ratio(v float64) string {
 	if v < 10 {

@@ -49,7 +49,10 @@ func (p phrase) String() string {
 			b.WriteString(text.Percent(s.Value))
 		case "x":
 			b.WriteString(text.Ratio(s.Value) + "x")
-		case "n":
+		case "n", "whole":
+			if s.Unit == "whole" {
+				s.Value = text.Whole(s.Value)
+			}
 			if s.Text == "" {
 				b.WriteString(text.Count.Short(roundCount(s.Value)))
 			} else {
@@ -94,9 +97,11 @@ func longest(d time.Duration) result.Span {
 	return result.Span{Name: result.Longest, Unit: "us", Value: micros(d), Max: true}
 }
 
-// count returns a number followed by a noun, which is given in the singular and may be empty.
+// count returns a number followed by a noun, which is given in the singular and may be empty. If n is an
+// integer, its mean over several runs is shown as one too.
 func count[N int | uint32 | uint64 | int64 | float64](name string, n N, noun string) result.Span {
-	return result.Span{Name: name, Unit: "n", Value: float64(n), Text: noun}
+	_, isFraction := any(n).(float64)
+	return result.Span{Name: name, Unit: either(isFraction, "n", "whole"), Value: float64(n), Text: noun}
 }
 
 func micros(d time.Duration) float64 { return float64(d) / 1e3 }

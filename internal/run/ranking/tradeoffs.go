@@ -71,14 +71,16 @@ func (c comparison) tradeOffs() []result.TradeOff {
 	return all
 }
 
-// staleReads returns the stale reads of each workload that has some. It leaves out the name of an only workload.
+// staleReads returns the stale reads of each workload that has enough to count as a price. A caveat says that they are
+// possible at all. It leaves out the name of an only workload.
 func staleReads(s *result.Strategy) (all []result.TradeOff) {
+	const minShare = 1e-5
 	for _, w := range s.Workloads {
 		t := result.TradeOff{Kind: result.StaleReads, Value: w.StaleRate, AgeUs: w.StaleAge}
 		if len(s.Workloads) > 1 {
 			t.Subject = w.Name
 		}
-		if t.Value > 0 {
+		if t.Value >= minShare {
 			all = append(all, t)
 		}
 	}
