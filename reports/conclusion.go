@@ -358,7 +358,7 @@ func tally(r *result.Result) string {
 }
 
 // noteLines explains each of the rows that is inconclusive, or that misses the SLO for another reason than the
-// leading one. Rows with the same reason share a line. It ends with what the latencies of the table leave out.
+// leading one. Rows with the same reason share a line. It ends with what the table leaves out or assumes.
 func noteLines(r *result.Result, rows []*result.Strategy) []doc.Line {
 	var open, problems messageGroups
 	var groups [][]*result.Strategy
@@ -384,7 +384,7 @@ func noteLines(r *result.Result, rows []*result.Strategy) []doc.Line {
 	if note := latencyNote(r); note != "" {
 		lines = append(lines, line("NOTE", note))
 	}
-	return lines
+	return append(lines, assumedLines(r)...)
 }
 
 // describeReason says why a group of strategies with the same kind of problem misses the SLO, and names a setting

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"hotslot/internal/text"
+	"hotslot/reports/doc"
 	"hotslot/result"
 )
 
@@ -52,12 +53,6 @@ func describeFault(s *result.Strategy, f *result.Fault, failed string) string {
 	}
 	if after := stateAfter(s, f); after != nil && f.Recovered {
 		clauses = append(clauses, "afterward, "+strings.Join(after, ", and "))
-	}
-	switch f.RestartAddress {
-	case result.SameAddress:
-		clauses = append(clauses, "stopped nodes keep their addresses")
-	case result.NewAddress:
-		clauses = append(clauses, "stopped nodes lose their addresses")
 	}
 	for i, clause := range clauses {
 		clauses[i] = sentence(clause)
@@ -142,4 +137,15 @@ func stateAfter(s *result.Strategy, f *result.Fault) (clauses []string) {
 		clauses = append(clauses, fmt.Sprintf("%d primaries have no replica", f.Unprotected))
 	}
 	return clauses
+}
+
+// assumedLines states the default for the addresses of stopped nodes, if some fault depends on it.
+func assumedLines(r *result.Result) []doc.Line {
+	keepsAddresses := func(s *result.Strategy) bool {
+		return s.Accounting.Fault != nil && s.Accounting.Fault.RestartAddress == result.SameAddress
+	}
+	if !anyStrategy(r, keepsAddresses) {
+		return nil
+	}
+	return []doc.Line{line("ASSUMED", `Stopped nodes keep their addresses, unless cluster.restart_address is "new".`)}
 }
