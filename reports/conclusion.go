@@ -143,7 +143,7 @@ func mainMiss(s *result.Strategy) *result.Threshold {
 func describeGain(r *result.Result, s, base *result.Strategy) string {
 	was := mainMiss(base)
 	if base.SLO.IsMet() { // The table shows an objective in place of an indicator with the same metric.
-		for _, t := range base.SLO.Thresholds {
+		for _, t := range withoutCalmPeaks(r, base.SLO.Thresholds) {
 			if !t.IsDefault && r.Indicator.Metric == (result.MetricKey{ID: t.Quantity.Metric}) {
 				was = &t
 			}
@@ -166,7 +166,7 @@ func describeGain(r *result.Result, s, base *result.Strategy) string {
 	case was.Caps(metric.Overloaded) && (now.Verdict == result.Inconclusive || s.SLO.Gaps(result.TimeRoot) != nil):
 		return "may keep up with the load"
 	case was.Caps(metric.Overloaded):
-		return describeKeepingUp(s)
+		return describeKeepingUp(r, s)
 	case isLocal(now) && s.SLO.IsMet():
 		return verdictWords[result.Pass] + localClause(now)
 	case was.Caps(metric.RecoveryTime) && now.Value == 0:
@@ -189,9 +189,9 @@ func describeGain(r *result.Result, s, base *result.Strategy) string {
 }
 
 // describeKeepingUp returns a predicate for a strategy that ends an overload, with its first objective.
-func describeKeepingUp(s *result.Strategy) string {
+func describeKeepingUp(r *result.Result, s *result.Strategy) string {
 	msg := "keeps up with the load"
-	i := slices.IndexFunc(s.SLO.Thresholds, func(t result.Threshold) bool { return t.AtPeak })
+	i := slices.IndexFunc(s.SLO.Thresholds, func(t result.Threshold) bool { return t.AtPeak && !isCalmPeak(r, t) })
 	if i < 0 {
 		i = slices.IndexFunc(s.SLO.Thresholds, func(t result.Threshold) bool {
 			return !t.Never && !t.Caps(metric.Overloaded) && (!t.IsDefault || t.Quantity.IsLatency())

@@ -62,7 +62,7 @@ func (g *Goal) IsZero() bool {
 
 // Objectives returns a goal for each quantity that the scenario's SLO names, starting with those that
 // some strategy misses. Default limits are left out, unless the baseline misses nothing else. A quantity that is
-// also judged at the peak of the load has its value there, unless only the whole run misses.
+// also judged at the peak of the load has its value there, unless the trouble is at another time.
 func Objectives(r *result.Result) (goals []Goal) {
 	var seen []result.Quantity
 	base := &r.Strategies[r.Baseline]
@@ -75,7 +75,7 @@ func Objectives(r *result.Result) (goals []Goal) {
 	}
 	for _, verdict := range []result.Verdict{result.Fail, result.Inconclusive, result.Pass} {
 		for _, s := range r.Ordered() {
-			all := s.SLO.With(verdict)
+			all := withoutCalmPeaks(r, s.SLO.With(verdict))
 			for _, t := range all {
 				if q := statedQuantity(t); !t.IsDefault && !slices.ContainsFunc(seen, q.Equal) {
 					seen = append(seen, q)

@@ -48,7 +48,7 @@ func DescribeObjective(t result.Condition) string {
 func shownObjectives(r *result.Result) (all []result.Threshold) {
 	for _, s := range r.Ordered() {
 		deciding := decidingObjectives(s)
-		for _, t := range s.SLO.Thresholds {
+		for _, t := range withoutCalmPeaks(r, s.SLO.Thresholds) {
 			isSame := func(u result.Threshold) bool { return u.Expr == t.Expr }
 			if (!t.IsDefault || slices.ContainsFunc(deciding, isSame)) && !slices.ContainsFunc(all, isSame) {
 				all = append(all, t)
@@ -56,6 +56,31 @@ func shownObjectives(r *result.Result) (all []result.Threshold) {
 		}
 	}
 	return all
+}
+
+// withoutCalmPeaks returns a copy of all without the objectives at a peak for which [isCalmPeak] holds.
+func withoutCalmPeaks(r *result.Result, all []result.Threshold) []result.Threshold {
+	return slices.DeleteFunc(slices.Clone(all), func(t result.Threshold) bool { return t.AtPeak && isCalmPeak(r, t) })
+}
+
+// isCalmPeak reports whether the trouble with the quantity of t is at another time than the peak: every strategy
+// passes at the peak, and the worst value is that of a whole run.
+func isCalmPeak(r *result.Result, t result.Threshold) bool {
+	var worst *result.Threshold
+	for _, s := range r.Ordered() {
+		for _, u := range s.SLO.Thresholds {
+			switch {
+			case !statedQuantity(u).Equal(statedQuantity(t)):
+			case u.AtPeak && u.Verdict != result.Pass:
+				return false
+			case worst == nil || u.Value == worst.Value && u.AtPeak:
+				worst = &u
+			case u.Value != worst.Value && (u.Value > worst.Value) == t.IsUpperBound():
+				worst = &u
+			}
+		}
+	}
+	return worst != nil && !worst.AtPeak
 }
 
 // decidingObjectives returns the objectives that keep s from meeting the SLO. It leaves out the defaults that are

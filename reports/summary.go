@@ -85,7 +85,7 @@ func anyStrategy(r *result.Result, is func(*result.Strategy) bool) bool {
 func objectiveColumns(r *result.Result) (all []column) {
 	for _, t := range shownObjectives(r) {
 		header := strings.ToUpper(objectiveName(&t))
-		isNeeded := t.Quantity.HasWindow() || anyStrategy(r, func(s *result.Strategy) bool {
+		isNeeded := t.Quantity.HasWindow() || isCalmPeak(r, t) || anyStrategy(r, func(s *result.Strategy) bool {
 			whole, peak := s.SLO.Find(t.Quantity), findAtPeak(s, t.Quantity)
 			return whole != nil && (peak == nil || whole.Verdict != result.Pass && peak.Verdict == result.Pass)
 		})
