@@ -29,7 +29,7 @@ func Advice(a *result.Advice, withDetails bool) *doc.Document {
 	d := Result(r, false)
 	d.Blocks = []doc.Block{
 		{Lines: adviceProblemLines(a, withDetails)}, {Lines: recommendationLines(a)}, {Lines: disallowedLines(a)},
-		{Lines: adviceSLOLines(r)}, {Table: strategies(r, r.Ordered())},
+		{Lines: adviceSLOLines(r)}, {Table: strategies(r, recommended(a, r))},
 	}
 	if withDetails {
 		d.Add(adviceDetails(a)...)

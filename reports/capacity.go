@@ -134,7 +134,7 @@ func capacitySections(c *result.Capacity) []doc.Block {
 	}
 	for _, strategy := range c.Strategies {
 		if c.Decision != nil && c.Decision.RunnerUp == strategy.Name {
-			s.Lines = append(s.Lines, runnerUpLines(c.Decision, strategy.Caveats.Catches())...)
+			s.Lines = append(s.Lines, runnerUpLines(c.Decision)...)
 		}
 	}
 	var causes messageGroups

@@ -48,6 +48,8 @@ var shortfalls = map[result.Term]string{
 	result.ByCost:     "costs more",
 	result.ByMachines: "takes more machines",
 	result.ByMargin:   "leaves a smaller margin",
+
+	result.ByCondition: "has a caveat",
 }
 
 // decisionLines says why the winner of r has won, if the runner-up meets the SLO too.
@@ -59,16 +61,14 @@ func decisionLines(r *result.Result) []doc.Line {
 	if s == nil || !s.SLO.IsMet() {
 		return nil
 	}
-	return runnerUpLines(r.Decision, catchesOf(s))
+	return runnerUpLines(r.Decision)
 }
 
-// runnerUpLines says why a runner-up with the given catches comes second, unless it does not do the work.
-func runnerUpLines(d *result.Decision, catches []string) []doc.Line {
+// runnerUpLines says why the runner-up comes second, unless it does not do the work.
+func runnerUpLines(d *result.Decision) []doc.Line {
 	switch {
 	case d.Term == result.ByName:
 		return []doc.Line{line("", "It ties with "+d.RunnerUp+".")}
-	case d.Term == result.ByCondition:
-		return []doc.Line{line("", withCaveats("Next is "+d.RunnerUp, catches)+".")}
 	case shortfalls[d.Term] != "":
 		return []doc.Line{line("", "Next is "+d.RunnerUp+", which "+shortfalls[d.Term]+".")}
 	}
@@ -248,7 +248,7 @@ func describePrice(s, base *result.Strategy) string {
 	after += describeSlowerJobs(s, base)
 	own := describeTradeOffs(
 		slices.DeleteFunc(slices.Clone(s.TradeOffs), result.TradeOff.IsCondition),
-		slices.DeleteFunc(slices.Clone(s.Caveats), func(c result.Caveat) bool { return isCondition(c.Text) }),
+		slices.DeleteFunc(s.Caveats.Catches(), isCondition),
 	)
 	if own != "" {
 		costs = slices.Insert(costs, 0, own)

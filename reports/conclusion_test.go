@@ -111,7 +111,7 @@ func TestRunnerUpIsARealChoice(t *testing.T) {
 		want    string
 	}{
 		{result.ByCost, result.Pass, "Next is b, which costs more."},
-		{result.ByCondition, result.Pass, "Next is b (only if p can tolerate stale reads)."},
+		{result.ByCondition, result.Pass, "Next is b, which has a caveat."},
 		{result.ByName, result.Pass, "It ties with b."},
 		{result.ByName, result.Fail, ""},
 		{result.ByVerdict, result.Fail, ""},

@@ -109,7 +109,7 @@ func NewContent(r *result.Result) *Content {
 		Opening:    pageLines(openingLines(r)),
 		Load:       text.Clean(DescribeLoad(r)),
 		Notes:      pageLines(noteLines(r, r.Ordered())),
-		Comparison: strategies(r, r.Ordered()),
+		Comparison: strategies(r, concluded(r)),
 		P99:        Compare(r, P99(r)),
 	}
 	c.Closing = pageLines(append(c.setAnswer(r, answerLines(r)), closingLines(r)...))
@@ -163,6 +163,7 @@ func NewAdviceContent(a *result.Advice) *Content {
 	a = result.Rounded(a)
 	r := Shortlist(a)
 	c := NewContent(r)
+	c.Comparison = strategies(r, recommended(a, r))
 	c.Opening = pageLines(adviceProblemLines(a, false))
 	c.Closing = pageLines(append(c.setAnswer(r, recommendationLines(a)), adviceSLOLines(r)...))
 	for _, m := range a.Mitigations {

@@ -23,7 +23,7 @@ const (
 // details follow.
 func summary(r *result.Result, withDetails bool) []doc.Block {
 	rows := r.Ordered()
-	table, notes := doc.Block{Table: strategies(r, rows)}, doc.Block{Lines: noteLines(r, rows)}
+	table, notes := doc.Block{Table: strategies(r, concluded(r))}, doc.Block{Lines: noteLines(r, rows)}
 	if slices.ContainsFunc(r.Strategies, func(s result.Strategy) bool { return !s.Idle }) {
 		notes.Lines = append(notes.Lines, costLines(r)...)
 		return []doc.Block{{Lines: answer(r)}, table, notes, failedAssertions(r), autoSeeds(r)}
@@ -49,7 +49,7 @@ type column struct {
 
 // columns returns the columns that follow the strategy name: throughput, the metrics of the SLO, and what explains
 // or pays for the difference.
-func columns(r *result.Result) []column {
+func columns(r *result.Result, conditions map[string][]string) []column {
 	served := servedThroughput(r)
 	all := []column{{header: strings.ToUpper(served.Name), metric: metric.Throughput,
 		cell: func(s *result.Strategy) string { return formatThroughput(s, served) }}}
@@ -67,7 +67,7 @@ func columns(r *result.Result) []column {
 	return append(all,
 		column{header: "MONTHLY COST", showIfIdle: true, cell: cost},
 		column{header: "TRADE-OFFS", showIfIdle: true, cell: func(s *result.Strategy) string {
-			return tradeOffCell(s, &r.Strategies[r.Baseline], all)
+			return tradeOffCell(s, &r.Strategies[r.Baseline], all, conditions[s.Name])
 		}})
 }
 
@@ -292,10 +292,12 @@ func longestWait(s *result.Strategy) string {
 	return formatWait(slices.Max(waits))
 }
 
-// strategies returns the table that compares some rows of r.
-func strategies(r *result.Result, rows []*result.Strategy) text.Table {
+// strategies returns the table that compares the strategies of r. The text above it gives the conditions of the
+// explained ones.
+func strategies(r *result.Result, explained []*result.Strategy) text.Table {
+	rows := r.Ordered()
 	t := text.Table{KeepColumns: 2, Headers: []string{"", "STRATEGY"}}
-	columns := columns(r)
+	columns := columns(r, conditionCells(rows, explained))
 	for _, c := range columns {
 		t.Headers = append(t.Headers, c.header)
 	}

@@ -11,9 +11,9 @@ import (
 	"hotslot/result"
 )
 
-// describeTradeOffs lists the trade-offs, followed by the caveats. It returns "" if there are none.
-func describeTradeOffs(tradeOffs []result.TradeOff, caveats result.Caveats) string {
-	all := caveats.Catches()
+// describeTradeOffs lists the trade-offs, followed by the conditions. It returns "" if there are none.
+func describeTradeOffs(tradeOffs []result.TradeOff, conditions []string) string {
+	all := slices.Clone(conditions)
 	if len(tradeOffs) > 0 {
 		all = slices.Insert(all, 0, ListTradeOffs(tradeOffs))
 	}
@@ -31,11 +31,13 @@ var tradeOffMetrics = map[result.TradeOffKind]metric.ID{
 }
 
 // tradeOffCell describes the trade-offs of s, except for those that the other columns or its problem already state.
-func tradeOffCell(s, base *result.Strategy, others []column) string {
+func tradeOffCell(s, base *result.Strategy, others []column, conditions []string) string {
 	// Its recovery time shows that s is a failure test, and such a test has its own duration.
 	addsFault := s.Accounting.Fault != nil && base.Accounting.Fault == nil
 	isStated := func(t result.TradeOff) bool {
 		switch t.Kind {
+		case result.LessData:
+			return t.IsCondition()
 		case result.EventChanged, result.WindowChanged:
 			return addsFault
 		case result.CrossSlotErrors: // The column of errors names their most frequent kind.
@@ -48,7 +50,7 @@ func tradeOffCell(s, base *result.Strategy, others []column) string {
 		id, ok := tradeOffMetrics[t.Kind]
 		return ok && slices.ContainsFunc(others, func(c column) bool { return c.metric == id })
 	}
-	return describeTradeOffs(slices.DeleteFunc(slices.Concat(s.OtherQuestion, s.TradeOffs), isStated), s.Caveats)
+	return describeTradeOffs(slices.DeleteFunc(slices.Concat(s.OtherQuestion, s.TradeOffs), isStated), conditions)
 }
 
 // ListTradeOffs returns the trade-offs as phrases separated by commas.
