@@ -129,6 +129,8 @@ func allHavePeak(r *result.Result) bool {
 // A Comparison is a chart of one [Goal], with a row for each strategy that has run.
 type Comparison struct {
 	Title     string          `json:"title"`              // the name of the quantity
+	Finding   string          `json:"finding"`            // see [Finding]
+	IsMoot    bool            `json:"moot"`               // the rows would say no more than Finding does
 	Workload  string          `json:"workload,omitempty"` // the workload that it is about, or "" for all
 	Log       bool            `json:"log"`                // draw dots on a log scale, instead of bars from zero
 	Reference string          `json:"reference"`          // the name of the dashed line, such as "limit"
@@ -153,6 +155,8 @@ func Compare(r *result.Result, g Goal) Comparison {
 	q := g.Quantity
 	c := Comparison{
 		Title:     text.Clean(g.Title()),
+		Finding:   text.Clean(Finding(r, g)),
+		IsMoot:    IsUniform(r, g) || FailsFast(r, g),
 		Workload:  q.Selector["workload"],
 		Log:       g.IsTime && !q.IsOutage(),
 		Reference: "limit",
@@ -190,7 +194,7 @@ func ShownVerdict(s *result.Strategy) result.Verdict {
 }
 
 // VerdictNote returns the verdict on s for a chart of q. If q is not why it misses the SLO, the
-// verdict says what is.
+// verdict says what is. [Footnotes] has the conditions of a pass.
 func VerdictNote(s *result.Strategy, q result.Quantity) string {
 	missed := s.SLO.With(result.Fail)
 	isShown := slices.ContainsFunc(missed, func(t result.Threshold) bool { return t.Quantity.Equal(q) })
@@ -207,8 +211,6 @@ func VerdictNote(s *result.Strategy, q result.Quantity) string {
 		return "meets SLO with less work"
 	case s.SLO.IsInDoubt():
 		return "meets SLO, in doubt"
-	case s.SLO.IsMet() && (s.Caveats.Catches() != nil || s.SkipsWork()):
-		return "meets SLO, conditional"
 	case s.SLO.IsMet():
 		return "meets SLO"
 	case s.SLO.Verdict != result.Fail:

@@ -265,7 +265,7 @@ func commands(r *result.Result) doc.Block {
 		for _, c := range n.Calls[:min(maxCommands, len(n.Calls))] {
 			if c.CPU >= minCommandShare*n.Utilization {
 				s.Table.Add(name, node, c.Command, text.Percent(c.CPU), text.Rate.Number(c.Rate),
-					text.Micros.Number(c.Longest), c.LongestKey)
+					text.Micros.Number(c.Longest), keyName(c.LongestKey))
 				name, node = "", ""
 			}
 		}

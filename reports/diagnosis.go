@@ -185,7 +185,7 @@ func cpuBreakdown(r *result.Result) doc.Block {
 		}
 		for _, w := range p.Work[:min(maxRows, len(p.Work))] {
 			if !s.Idle {
-				out.Table.Add(append(head, w.Name, text.Percent(w.Share))...)
+				out.Table.Add(append(head, keyName(w.Name), text.Percent(w.Share))...)
 				head = make([]string, len(head))
 			}
 		}

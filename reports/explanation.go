@@ -20,7 +20,8 @@ func Winner(r *result.Result) *result.Strategy {
 }
 
 // Explanation returns the lines that let a chart stand alone: the baseline's problem, the action and the price of
-// the [Winner] if the baseline needs a fix, its doubts, and a lack of headroom. Each may be missing.
+// the [Winner] if the baseline needs a fix, its doubts, and a lack of headroom. Each may be missing. Conditions are
+// left to the [Footnotes].
 func Explanation(r *result.Result) (lines []doc.Line) {
 	base := &r.Strategies[r.Baseline]
 	if base.Problem() != nil && !causeDependsOnGuess(&r.Scenario.Evidence, base) {
@@ -31,7 +32,10 @@ func Explanation(r *result.Result) (lines []doc.Line) {
 		if action, isInWords := describeAction(s, base); isInWords { // Settings would mean nothing to an audience.
 			fix += ": " + action
 		}
-		lines = append(lines, line("Fix", fix+"."+describePrice(s, base)))
+		priced := *s
+		priced.Caveats = nil
+		priced.TradeOffs = slices.DeleteFunc(slices.Clone(s.TradeOffs), result.TradeOff.IsCondition)
+		lines = append(lines, line("Fix", fix+"."+describePrice(&priced, base)))
 	}
 	if s := cmp.Or(Winner(r), base); s.SLO.IsInDoubt() {
 		lines = append(lines, line("Doubt", s.Name+" "+describeVerdict(&s.SLO)+"."))

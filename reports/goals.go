@@ -3,6 +3,7 @@ package reports
 import (
 	"maps"
 	"slices"
+	"strings"
 
 	"hotslot/internal/metric"
 	"hotslot/internal/text"
@@ -124,7 +125,7 @@ func objective(r *result.Result, stated result.Threshold) Goal {
 		}
 		v := Reading{
 			Value:   t.Mean(),
-			Text:    formatObjective(s, t),
+			Text:    strings.TrimSuffix(formatObjective(s, t), topErrorKind(s.Errors)),
 			AtLeast: t.AtLeast,
 			Rising:  objectiveRises(s, t),
 			Limit:   strictestLimit(s, t.Quantity),

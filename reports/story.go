@@ -114,7 +114,7 @@ func OperationStory(o *result.Operation) Story {
 func describeWait(o *result.Operation, b *result.OtherWork) string {
 	var msg []string
 	if b.Cause != "" {
-		by := text.Capitalize(text.Clean(b.Cause))
+		by := text.Capitalize(keyName(b.Cause))
 		if b.Cause == o.Command+" of "+o.Key {
 			by = text.Clean(fmt.Sprintf("Other %s calls on %s", o.Command, keyName(o.Key)))
 		}

@@ -179,6 +179,8 @@ func (s *Series) validate() error {
 		}
 	}
 	return cmp.Or(
+		require(len(s.Offered) == 0 || len(s.Offered) == n, "the lists differ in length"),
+		inRange("a value", s.Offered...),
 		require(n == 0 || s.Bucket >= 1e-9 && s.Bucket <= maxMagnitude, "bucket_s is out of range"),
 		require(s.FirstMeasured >= 0 && s.FirstMeasured <= n, "first_measured_bucket is not the index of a bucket"),
 	)

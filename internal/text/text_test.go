@@ -109,3 +109,13 @@ func TestTableFits(t *testing.T) {
 		t.Errorf("wrapped a column other than the last:\n%s", &b)
 	}
 }
+
+func TestMeasuredShare(t *testing.T) {
+	for share, want := range map[float64]string{
+		0: "0", 0.00001: "0.001%", 0.00123: "0.12%", 0.112: "11.2%", 0.9937: "99.4%", 0.99988: "99.99%", 1: "100%",
+	} {
+		if got := MeasuredShare(result.One(share)); got != want {
+			t.Errorf("MeasuredShare(%v) = %q, want %q", share, got, want)
+		}
+	}
+}

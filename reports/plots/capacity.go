@@ -30,7 +30,7 @@ func ForCapacity(c *result.Capacity) []*Chart {
 		charts[0] = s.requiredChart()
 	}
 	if curves := s.curves(); len(curves) > 0 {
-		charts = append(charts, s.curvesChart(curves))
+		charts = append(charts, s.curvesChart(charts[0].Title, curves))
 	}
 	return charts
 }
@@ -109,7 +109,7 @@ func (s search) maxThroughputChart() *Chart {
 			}
 		}
 		// Arrivals are random, so estimates of the same load differ slightly.
-		if i > 0 && withinFraction(rows[i].reference, rows[i-1].reference, 0.02) {
+		if i > 0 && reports.WithinFraction(rows[i].reference, rows[i-1].reference, 0.02) {
 			rows[i].reference = rows[i-1].reference
 		}
 	}
@@ -136,9 +136,9 @@ func capacityTitle(winners []string, total int, capacity string) string {
 	case total == 1:
 		return winners[0] + " has a capacity of " + capacity
 	case len(winners) == total:
-		return subject(winners, total, "has", "have") + " a similar capacity, about " + capacity
+		return reports.Subject(winners, total, "has", "have") + " a similar capacity, about " + capacity
 	}
-	return subject(winners, total, "has", "tie for") + " the highest capacity: " + capacity
+	return reports.Subject(winners, total, "has", "tie for") + " the highest capacity: " + capacity
 }
 
 func (s search) requiredChart() *Chart {
@@ -158,7 +158,7 @@ func (s search) requiredChart() *Chart {
 	title := fmt.Sprintf("No value of %s that was tried handles %s", s.Vary, load)
 	if winners, best := markWinners(rows, true); winners != nil {
 		title = fmt.Sprintf("%s %s with %s = %.0f",
-			subject(winners, len(rows), "handles", "handle"), load, s.Vary, best)
+			reports.Subject(winners, len(rows), "handles", "handle"), load, s.Vary, best)
 	} else if s.Partial {
 		title = "The search was interrupted before it found a sufficient value"
 	}
@@ -256,9 +256,10 @@ func passesBeyondMaximum(c result.StrategyCapacity) bool {
 	})
 }
 
-func (s search) curvesChart(curves []curve) *Chart {
+// curvesChart draws the runs behind the answer, which is its title.
+func (s search) curvesChart(title string, curves []curve) *Chart {
 	xs, ys := curveValues(curves)
-	name, title, load := "p99-vs-load", s.curveLabel()+" by offered load", ""
+	name, about := "p99-vs-load", s.curveLabel()+" by offered load."
 	x, xTitle := linearAxis(xs, 6, text.Compact.Short), "Offered load (ops/s)"
 	var capacities []float64
 	for _, c := range s.Strategies {
@@ -267,12 +268,12 @@ func (s search) curvesChart(curves []curve) *Chart {
 	lowest, _ := extent(capacities)
 	switch _, last := extent(xs); {
 	case s.Vary != "":
-		name, title, load = "p99-vs-setting", s.curveLabel()+" by "+s.Vary, "At "+text.Factor(s.Load)+" the load."
+		name, about = "p99-vs-setting", s.curveLabel()+" by "+s.Vary+". At "+text.Factor(s.Load)+" the load."
 		x, xTitle = wholeNumberAxis(xs), s.Vary
 	case last > 4*lowest: // a linear axis would squeeze the lower curves against the left edge
 		x, xTitle = logAxis(xs, 8, text.Compact.Short), "Offered load (ops/s, log scale)"
 	}
-	c := newChart(name, title, subtitle(&s.Scenario, load))
+	c := newChart(name, title, subtitle(&s.Scenario, about))
 	c.notes = colorNote(curves)
 	if s.Vary == "" && slices.ContainsFunc(s.Strategies, passesBeyondMaximum) {
 		c.notes += " A maximum leaves a margin, so a higher load can still pass."

@@ -50,7 +50,8 @@ func TestP99VersusLoad(t *testing.T) {
 	search := newCapacity()
 	search.Strategies[0].Rate[0] = 50.5e3 // for a linear axis
 	c := findChart(t, ForCapacity(search), "p99-vs-load")
-	checkTitle(t, c, "P99 latency by offered load")
+	checkTitle(t, c, charts[0].Title)
+	findLabel(t, c, "P99 latency by offered load.")
 	// The strategies share one panel, in which a reaches 50.5k ops/s and b 202k.
 	lines := findShapes(c, pen{gray, 1.5, false})
 	at := func(tick string) float64 { return findLabel(t, c, tick).bounds.center().x }
@@ -77,7 +78,7 @@ func TestRequiredValue(t *testing.T) {
 	c := findChart(t, charts, "required")
 	checkTitle(t, c, "b handles 3x the load with cluster.primaries = 12")
 	findLabel(t, c, "none found")
-	checkTitle(t, findChart(t, charts, "p99-vs-setting"), "P99 latency by cluster.primaries")
+	checkTitle(t, findChart(t, charts, "p99-vs-setting"), charts[0].Title)
 }
 
 func TestDistantCapacitiesShareLogAxis(t *testing.T) {

@@ -91,7 +91,7 @@ func changeFinding(byVerdict map[result.Difference][]string, total int) string {
 	case better != nil:
 		return "improved for " + who(better)
 	case len(byVerdict[result.IsSame]) < total:
-		return "before and after the change"
+		return "is not clearly better or worse"
 	}
 	return "is unchanged"
 }

@@ -4,6 +4,7 @@ import (
 	"image/color"
 	"slices"
 
+	"hotslot/reports"
 	"hotslot/result"
 )
 
@@ -89,7 +90,7 @@ func (c curve) draw(f *figure, p panel) {
 	}
 	f.line(c.pen(), points...)
 	for i, cp := range c.points {
-		if hasInterval(cp.y) {
+		if reports.HasInterval(cp.y) {
 			f.errorBar(p.at(cp.x, cp.y.Low), p.at(cp.x, cp.y.High))
 		}
 		fill := c.color

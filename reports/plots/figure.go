@@ -233,6 +233,7 @@ func (c *Chart) explain(lines []doc.Line) {
 
 // finish ends a chart with its notes, and a line that says where its data comes from.
 func (c *Chart) finish(source string) *Chart {
+	c.explain(c.footnotes)
 	c.figure.height += 10
 	c.figure.paragraph(c.notes, smallStyle, 5)
 	c.figure.paragraph(source, smallStyle, 2)

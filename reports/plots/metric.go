@@ -29,7 +29,7 @@ func (r *run) availability() reports.Goal {
 func (r *run) goalChart(name string, g reports.Goal) *Chart {
 	comparison := reports.Compare(r.Result, g)
 	var rows []row
-	for _, s := range comparison.Rows {
+	for i, s := range comparison.Rows {
 		rows = append(rows, row{
 			name:      s.Name,
 			color:     verdictColor(s.Verdict),
@@ -38,13 +38,19 @@ func (r *run) goalChart(name string, g reports.Goal) *Chart {
 			openEnded: s.OpenEnded,
 			reference: s.Reference,
 			valueText: s.Text,
-			note:      s.Note,
+			note:      s.Note + r.strategies[i].marks,
 		})
 	}
 	if g.Quantity.IsLatency() && g.IsZero() { // An axis would be empty.
-		c := r.newChart(name, g.Title(), " Too few operations succeed to measure it.")
+		c := r.newChart(name, comparison.Finding, "")
+		c.footnotes = r.footnotes
 		drawRowText(c.figure, rows, 22)
 		return c
+	}
+	footnotes := r.footnotes
+	if reports.IsUniform(r.Result, g) {
+		rows, footnotes = rows[:1], nil
+		rows[0].name, rows[0].color, rows[0].note = r.allStrategies(), gray, ""
 	}
 	plot, notes := newBarChart(rows, g.Unit), r.intervalNote()
 	if comparison.Log {
@@ -54,7 +60,8 @@ func (r *run) goalChart(name string, g reports.Goal) *Chart {
 		notes = " " + comparison.Note + notes
 	}
 	plot.referenceName = comparison.Reference
-	c := r.newChart(name, r.title(g), notes)
+	c := r.newChart(name, comparison.Finding, notes)
+	c.footnotes = footnotes
 	plot.draw(c.figure)
 	return c
 }
@@ -95,7 +102,7 @@ func (r *run) backlogChart() *Chart {
 			return result.One(final[s.Name])
 		},
 	)
-	c := r.newChart("backlog", r.title(g),
+	c := r.newChart("backlog", reports.Finding(r.Result, g),
 		" The lines count the jobs that wait for a consumer, in all queues. "+reports.SeriesNote(r.Result))
 	drawCurves(c.figure, curves, linearAxis(xs, 6, text.Seconds), wholeNumberAxis(ys),
 		"Time since the start of the run")

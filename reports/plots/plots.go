@@ -30,11 +30,12 @@ import (
 // A Chart is a chart that has been laid out and is ready to be rendered.
 type Chart struct {
 	Name  string // file name without an extension, such as "throughput"
-	Title string // the finding, as one sentence without a period, or the name of the quantity
+	Title string // the finding, as one sentence without a period
 	About string // the subtitle, in full sentences
 
-	figure *figure
-	notes  string // how to read the marks, in sentences that each follow a space
+	figure    *figure
+	footnotes []doc.Line // see [reports.Footnotes]
+	notes     string     // how to read the marks, in sentences that each follow a space
 }
 
 // Alt returns a description for readers who cannot see the chart.

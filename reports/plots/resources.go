@@ -167,7 +167,7 @@ func (r *run) resourceTitle(res resource, rows []row, first nodeSet) string {
 			text.Percent(first.peerUtilization))
 	}
 	g := reports.Goal{Name: res.quantity, Unit: text.Share}
-	return r.title(g.Measure(r.Result, func(s *result.Strategy) result.Mean {
+	return reports.Finding(r.Result, g.Measure(r.Result, func(s *result.Strategy) result.Mean {
 		return result.One(text.Round(newNodeSet(res.nodes(strategy{Strategy: s})).busiest.Utilization, 2))
 	}))
 }

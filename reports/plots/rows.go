@@ -2,10 +2,10 @@ package plots
 
 import (
 	"image/color"
-	"math"
 	"slices"
 
 	"hotslot/internal/text"
+	"hotslot/reports"
 	"hotslot/result"
 )
 
@@ -147,12 +147,10 @@ func (c *rowChart) drawBar(f *figure, fill color.RGBA, m result.Mean, area box) 
 }
 
 func (c *rowChart) drawInterval(f *figure, m result.Mean, area box) {
-	if hasInterval(m) {
+	if reports.HasInterval(m) {
 		f.errorBar(c.at(m.Low, area), c.at(m.High, area))
 	}
 }
-
-func hasInterval(m result.Mean) bool { return m.N > 1 && text.Finite(m.Low) && text.Finite(m.High) }
 
 // draw adds the chart below the content so far. It needs at least one row.
 func (c *rowChart) draw(f *figure) {
@@ -193,7 +191,7 @@ func (c *rowChart) drawReferences(f *figure, areas []box) {
 	style := tickStyle.withColor(ink)
 	for first, end := 0, 1; first < len(c.rows); first, end = end, end+1 {
 		r := c.rows[first]
-		for end < len(c.rows) && withinFraction(c.rows[end].reference, r.reference, 0.005) {
+		for end < len(c.rows) && reports.WithinFraction(c.rows[end].reference, r.reference, 0.005) {
 			end++
 		}
 		if !isPositive(r.reference) {
@@ -213,16 +211,6 @@ func (c *rowChart) drawReferences(f *figure, areas []box) {
 	}
 }
 
-// withinFraction reports whether a and b differ by at most the given fraction of the larger.
-func withinFraction(a, b, fraction float64) bool { return math.Abs(a-b) <= fraction*max(a, b) }
-
-// tie reports whether two means are within 2% of each other or have overlapping
-// confidence intervals.
-func tie(a, b result.Mean) bool {
-	return withinFraction(a.Mean, b.Mean, 0.02) ||
-		hasInterval(a) && hasInterval(b) && a.Low <= b.High && b.Low <= a.High
-}
-
 // markWinners marks the rows that tie for the best positive value and returns their names
 // with that value.
 func markWinners(rows []row, lowerIsBetter bool) (names []string, best float64) {
@@ -239,7 +227,7 @@ func markWinners(rows []row, lowerIsBetter bool) (names []string, best float64) 
 		candidates = append(candidates, &rows[i])
 	}
 	for _, r := range candidates {
-		if tie(r.value, leader) {
+		if reports.Tie(r.value, leader) {
 			r.winner = true
 			names = append(names, r.name)
 		}

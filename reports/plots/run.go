@@ -1,11 +1,13 @@
 package plots
 
 import (
+	"fmt"
 	"image/color"
 	"slices"
 
 	"hotslot/internal/text"
 	"hotslot/reports"
+	"hotslot/reports/doc"
 	"hotslot/result"
 )
 
@@ -41,12 +43,14 @@ type run struct {
 	winner     string     // see [reports.Winner]; "" for none
 	subtitle   string     // the scenario and its load
 	source     string
+	footnotes  []doc.Line
 	width      float64 // of its figures
 }
 
 type strategy struct {
 	*result.Strategy
 	color color.RGBA
+	marks string // refer to the footnotes
 }
 
 func newRun(r *result.Result) *run {
@@ -54,9 +58,11 @@ func newRun(r *result.Result) *run {
 	out := &run{Result: r, width: figureWidth, subtitle: subtitle(&r.Scenario, reports.DescribeLoad(r))}
 	out.source = source(&r.Scenario, r.Partial,
 		r.Model.Version, text.Plural(len(r.Seeds), "seed"), text.Seconds(r.Duration)+" measured")
+	marks, footnotes := reports.Footnotes(r)
+	out.footnotes = footnotes
 	for _, s := range r.Ordered() {
 		if s.Seeds > 0 {
-			out.strategies = append(out.strategies, strategy{s, verdictColor(reports.ShownVerdict(s))})
+			out.strategies = append(out.strategies, strategy{s, verdictColor(reports.ShownVerdict(s)), marks[s.Name]})
 		}
 	}
 	if s := reports.Winner(r); s != nil {
@@ -93,6 +99,8 @@ func (r *run) goalCharts() (charts []*Chart) {
 	for i, g := range all {
 		isP99 := r.hasWorkload() && g.Quantity.Equal(p99.Quantity)
 		switch {
+		case isP99 && isOverTime && reports.FailsFast(r.Result, g):
+			charts = append(charts, r.errorTimeline(g))
 		case isP99 && isOverTime:
 			charts = append(charts, r.p99Timeline(g))
 		case isP99:
@@ -116,6 +124,14 @@ func (r *run) newChart(name, title, notes string) *Chart {
 	c := newChartOfWidth(r.width, name, title, r.subtitle)
 	c.notes = printable(notes)
 	return c
+}
+
+// allStrategies names a row that stands for every strategy.
+func (r *run) allStrategies() string {
+	if len(r.strategies) == 2 {
+		return "both strategies"
+	}
+	return fmt.Sprintf("all %d strategies", len(r.strategies))
 }
 
 func (r *run) hasWorkload() bool {

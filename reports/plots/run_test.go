@@ -22,7 +22,8 @@ func best(s result.Strategy) result.Strategy {
 }
 
 func TestTitles(t *testing.T) {
-	const ofSuccesses = "P99 latency (successful operations only)"
+	const ofSuccesses, same = " (successful operations only)", "Throughput is 180k ops/s with every strategy"
+	const full = "Every strategy serves the full 180k ops/s"
 	slow := newStrategy("slow", 144e3, 450e3)
 	fast := newStrategy("fast", 180e3, 400)
 	faster := newStrategy("faster", 180e3, 300)
@@ -40,21 +41,23 @@ func TestTitles(t *testing.T) {
 		{"the lead need not be fastest", []result.Strategy{slow, best(fast), faster},
 			"fast raises throughput from 144k ops/s to 180k ops/s",
 			"fast lowers P99 latency from 450 ms to 400 µs"},
-		{"one strategy", []result.Strategy{slow}, "Throughput", "P99 latency"},
+		{"one strategy", []result.Strategy{slow}, "slow is overloaded, at 144k ops/s", "P99 latency is 450 ms"},
+		{"one that passes", []result.Strategy{fast}, "The cluster serves the full 180k ops/s", "P99 latency is 400 µs"},
 		{"overlapping intervals tie", []result.Strategy{uncertain(fast), best(uncertain(faster))},
-			"Throughput", "P99 latency"},
+			full, "P99 latency ranges from 300 µs to 400 µs"},
 		{"a small side effect", []result.Strategy{failing(fast), best(newStrategy("b", 180e3, 430))},
-			"Throughput", ofSuccesses},
+			same, "P99 latency ranges from 400 µs to 430 µs" + ofSuccesses},
 		{"the baseline fails fast", []result.Strategy{failing(faster), best(fast)},
-			"Throughput", ofSuccesses},
+			same, "P99 latency ranges from 300 µs to 400 µs" + ofSuccesses},
 		{"a slower winner", []result.Strategy{faster, best(fast)},
-			"Throughput", "fast raises P99 latency from 300 µs to 400 µs"},
+			full, "fast raises P99 latency from 300 µs to 400 µs"},
 		{"all fail", []result.Strategy{failing(slow), best(failing(newStrategy("b", 162e3, 300)))},
-			"Throughput", ofSuccesses},
+			"Both strategies are overloaded, at 144k ops/s to 162k ops/s",
+			"P99 latency ranges from 300 µs to 450 ms" + ofSuccesses},
 		{"a workload mostly fails", []result.Strategy{slow, best(broken)},
-			"broken raises throughput from 144k ops/s to 180k ops/s", "P99 latency"},
+			"broken raises throughput from 144k ops/s to 180k ops/s", "P99 latency is 450 ms where it can be measured"},
 		{"nothing succeeds", []result.Strategy{newStrategy("down", 0, 0)},
-			"Throughput", "P99 latency"},
+			"down is overloaded, at 0", "Too few operations succeed to measure P99 latency"},
 	} {
 		t.Run(test.name, func(t *testing.T) {
 			charts := ForResult(newResult(test.strategies...))
@@ -136,6 +139,7 @@ func TestTimeline(t *testing.T) {
 	findLabel(t, findChart(t, ForResult(newResult(spike)), "p99"), "P99 (log scale)")
 
 	failover := failing(newStrategy("failover", 180e3, 300))
+	failover.Latency.P99 = result.One(20e3) // The fault also slows operations down.
 	failover.Series.Errors = make([]float64, 100)
 	failover.Series.Throughput[45], failover.Series.Errors[45] = 120e3, 60e3
 	failover.Control = &result.Control{
@@ -456,4 +460,36 @@ func TestPhoneChartsFit(t *testing.T) {
 		checkLayout(t, c)
 		findLabel(t, c, "b")
 	}
+}
+
+func TestEqualStrategiesShareARow(t *testing.T) {
+	r := newResult(newStrategy("a", 180e3, 300), newStrategy("b", 180e3, 900), newStrategy("c", 180e3, 900))
+	findLabel(t, findChart(t, ForResult(r), "throughput"), "all 3 strategies")
+
+	for i := range r.Strategies {
+		r.Strategies[i].Control = &result.Control{Marks: []result.Mark{{Name: "move", Seconds: 2}}}
+	}
+	checkLabelCount(t, findChart(t, ForResult(r), "throughput"), "move", 1)
+}
+
+func TestConditionsAreFootnotes(t *testing.T) {
+	r := newResult(newStrategy("a", 144e3, 450e3), best(newStrategy("b", 180e3, 300)), newStrategy("c", 180e3, 400))
+	r.Strategies[1].Caveats = result.Caveats{{Kind: result.Conditional, Text: "only if keys may expire"}}
+	r.Strategies[2].Caveats = r.Strategies[1].Caveats
+	for _, c := range ForResult(r) {
+		checkLabelCount(t, c, "meets SLO [1]", 2)
+		checkLabelCount(t, c, "if keys may expire", 1)
+	}
+}
+
+func TestTitleLeavesOutTheKindOfError(t *testing.T) {
+	r := newResult(failing(newStrategy("a", 180e3, 300)), best(newStrategy("b", 180e3, 300)))
+	for i, rate := range []float64{0.07, 0.00001} {
+		s := &r.Strategies[i]
+		s.Errors = result.Errors{Rate: rate, Kinds: map[string]float64{"CONNECTION": 1}}
+		s.SLO.Thresholds = []result.Threshold{{Condition: below(metric.ErrorsRate, nil),
+			Unit: "%", Value: result.Number(rate), Limit: 0.01, Verdict: s.SLO.Verdict}}
+		s.SLO.Thresholds[0].Label = "error rate"
+	}
+	checkTitle(t, ForResult(r)[0], "b lowers error rate from 7.00% to 0.001%")
 }

@@ -39,7 +39,7 @@ func crossesLimit(c *Chart, passes bool) bool {
 func TestTitleJudgesOnlyItsMetric(t *testing.T) {
 	charts := simulate(t, "missed-error-rate")
 	c := findChart(t, charts, "p99")
-	checkTitle(t, c, "P99 latency (successful operations only)")
+	checkLabelCount(t, c, "of operations fail, but the rest stay fast", 1)
 	checkLabelCount(t, c, "misses SLO", 0)
 	checkLabelCount(t, c, "% errors", 2)
 	checkTitle(t, charts[0], "No strategy keeps error rate under 1%")
@@ -48,6 +48,11 @@ func TestTitleJudgesOnlyItsMetric(t *testing.T) {
 // P99 stays flat while a primary is down, so its chart has to show the outage in another way.
 func TestP99ShowsWhenOperationsFail(t *testing.T) {
 	c := findChart(t, simulate(t, "missed-error-rate"), "p99")
+	findLabel(t, c, "Error rate")
+	checkLabelCount(t, c, "log scale", 0)
+
+	c = findChart(t, simulate(t, "missed-errors-and-p99"), "p99")
+	findLabel(t, c, "P99 (log scale)")
 	bands := findShapes(c, pen{color: failureGray})
 	if len(bands) != 2 {
 		t.Fatalf("got %d periods with failures, want one for each strategy", len(bands))
@@ -83,7 +88,7 @@ func TestRampShowsItsPeak(t *testing.T) {
 		t.Error("P99 stays below the limit")
 	}
 	c = findChart(t, charts, "throughput")
-	checkLabelCount(t, c, "Throughput at the peak is 2.7", 1)
+	checkLabelCount(t, c, "The cluster serves the full 2.7", 1)
 	checkLabelCount(t, c, "2.7", 3) // the title, the load and the throughput
 	if shaded := findShapes(c, pen{color: shadeGray}); len(shaded) != 1 {
 		t.Errorf("got the shaded areas %v, want the peak", shaded)
@@ -95,7 +100,7 @@ func TestTimelineShowsTheWorkloadOfTheSLO(t *testing.T) {
 	if got, want := chartNames(charts), []string{"p99", "throughput"}; !slices.Equal(got, want) {
 		t.Errorf("got charts %q, want %q", got, want)
 	}
-	findLabel(t, findChart(t, charts, "throughput"), "sessions (ops/s)")
+	findLabel(t, findChart(t, charts, "throughput"), "sessions (ops/s), and offered load (dashed)")
 	c := findChart(t, charts, "p99")
 	findLabel(t, c, "P99 of sessions (log scale)")
 	findLabel(t, c, "limit 10 ms")
@@ -110,7 +115,7 @@ func TestNoEmptyAxes(t *testing.T) {
 		t.Errorf("got charts %q, want %q", got, want)
 	}
 	c := findChart(t, charts, "p99")
-	checkTitle(t, c, "P99 latency of feed")
+	checkTitle(t, c, "Too few operations succeed to measure P99 latency of feed")
 	findLabel(t, c, "misses: 100% errors (CROSSSLOT)")
 	if findShapes(c, gridPen) != nil {
 		t.Error("the chart has an axis but no values")
@@ -170,5 +175,16 @@ func TestMigrationIsMarked(t *testing.T) {
 	bars := findShapes(c, pen{color: ink})
 	if len(bars) != 1 || bars[0].left < findLabel(t, c, "2 s").bounds.center().x || bars[0].right <= bars[0].left {
 		t.Errorf("got bars at %v, want one after the event", bars)
+	}
+}
+
+// The mean throughput is the same in all strategies, and so is the job.
+func TestStampedeFallsBehindTheOfferedLoad(t *testing.T) {
+	c := findChart(t, simulate(t, "../../testdata/stampede"), "throughput")
+	checkTitle(t, c, "baseline falls behind the offered load")
+	checkLabelCount(t, c, "job (ops/s)", 0)
+	checkLabelCount(t, c, "Job time", 0)
+	if lines := findShapes(c, pen{ink, 0.9, true}); len(lines) != 2 {
+		t.Errorf("got %d lines for the offered load, want one for each strategy", len(lines))
 	}
 }

@@ -179,7 +179,7 @@ func (sw sweep) trend(g reports.Goal, variants []variant) (note, finding string,
 	to := slices.MaxFunc(variants, byValue)
 	verb := "rises"
 	low, high := value(from).Mean, value(to).Mean
-	if tie(value(from), value(to)) {
+	if reports.Tie(value(from), value(to)) {
 		return "about " + g.Unit.Short((low+high)/2), "", 0
 	}
 	if slices.Index(variants, from) > slices.Index(variants, to) {

@@ -19,9 +19,14 @@ const (
 	maxTimelines = 24  // maximum number of strategies in a chart over time
 	maxSteps     = 150 // maximum number of points per line; more would only show noise
 
-	minTimelineCPU = 0.25 // utilization that some node must reach for CPU to take space from P99
 	longSaturation = 10e3 // microseconds from which a saturation is marked if the SLO does not limit latency
 	saturationTint = 0.35
+	tickWidth      = 48 // room for the labels of a vertical axis
+)
+
+var (
+	headingStyle = noteStyle.withColor(ink).withBold(true)
+	offeredPen   = pen{ink, 0.9, true}
 )
 
 // A timeline is a strategy's time series, merged into steps.
@@ -30,6 +35,7 @@ type timeline struct {
 	duration    float64   // length of the run, in seconds
 	edges       []float64 // start of each step and end of the last, in seconds
 	throughput  []float64 // successful operations per second
+	offered     []float64 // operations per second that are due to start
 	attemptRate []float64 // successful and failed operations per second
 	redirects   []float64 // MOVED and ASK replies per second
 	p99         []float64 // highest P99 of the step's buckets, or 0 for none
@@ -53,8 +59,9 @@ func newTimeline(s strategy, first, steps int) timeline {
 		if end+perStep/2 >= n { // a short last step would be noisy
 			end = n
 		}
-		var served, failed, redirected, p99, saturation, nic float64
+		var offered, served, failed, redirected, p99, saturation, nic float64
 		for i := start; i < end; i++ {
+			offered += bucketValue(series.Offered, i)
 			served += bucketValue(series.Throughput, i)
 			failed += bucketValue(series.Errors, i)
 			redirected += bucketValue(series.Moved, i) + bucketValue(series.Ask, i)
@@ -64,6 +71,7 @@ func newTimeline(s strategy, first, steps int) timeline {
 		}
 		t.redirects = append(t.redirects, redirected/float64(end-start))
 		t.edges = append(t.edges, float64(start)*series.Bucket)
+		t.offered = append(t.offered, offered/float64(end-start))
 		t.throughput = append(t.throughput, served/float64(end-start))
 		t.attemptRate = append(t.attemptRate, (served+failed)/float64(end-start))
 		t.p99 = append(t.p99, p99)
@@ -107,6 +115,7 @@ func (s strategy) forTimeline(q result.Quantity) strategy {
 	if w := s.Workload(q.Selector["workload"]); w != nil && w.Series != nil {
 		s.Strategy = new(*s.Strategy)
 		s.Series.Throughput, s.Series.P99, s.Series.Errors = w.Series.Throughput, w.Series.P99, w.Series.Errors
+		s.Series.Offered = w.Series.Offered
 		s.Series.Moved, s.Series.Ask, s.Series.TryAgain = w.Series.Moved, w.Series.Ask, w.Series.TryAgain
 	}
 	return s
@@ -192,8 +201,8 @@ func (r *run) throughputTimeline(throughput, summary reports.Goal) *Chart {
 	timelines := r.timelines(throughput.Quantity)
 	var typical, peak, limit float64
 	for _, t := range timelines {
-		typical = max(typical, quantile(t.attemptRate, 0.98))
-		peak = max(peak, quantile(t.attemptRate, 1))
+		typical = max(typical, quantile(t.attemptRate, 0.98), quantile(t.offered, 0.98))
+		peak = max(peak, quantile(t.attemptRate, 1), quantile(t.offered, 1))
 		limit = max(limit, throughput.Readings[t.Name].Limit)
 	}
 	var about string
@@ -211,8 +220,12 @@ func (r *run) throughputTimeline(throughput, summary reports.Goal) *Chart {
 		about += " Spikes of up to " + text.Rate.Short(peak) + " are cut off."
 		peak = 1.5 * typical
 	}
+	heading := cmp.Or(throughput.Quantity.Selector["workload"], "Throughput") + " (ops/s)"
+	if slices.ContainsFunc(timelines, timeline.hasOfferedLoad) {
+		heading += ", and offered load (dashed)"
+	}
 	columns := []column{{
-		heading: cmp.Or(throughput.Quantity.Selector["workload"], "Throughput") + " (ops/s)",
+		heading: heading,
 		share:   1,
 		axis:    func(ticks int) axis { return linearAxis([]float64{peak, limit}, ticks, text.Compact.Short) },
 		draw: func(t timeline, f *figure, p panel) {
@@ -222,17 +235,39 @@ func (r *run) throughputTimeline(throughput, summary reports.Goal) *Chart {
 			t.drawOutages(f, p, summary)
 		},
 	}}
-	if job := r.jobColumns(); job != nil {
-		columns = append(columns, job...)
-		columns[0].share, columns[1].share, columns[2].share = 0.4, 0.3, 0.3
+	job := r.jobColumns()
+	isUniform := summary.Quantity.Equal(throughput.Quantity) && reports.IsUniform(r.Result, summary)
+	switch {
+	case isUniform && job != nil:
+		return r.timelineChart("throughput", reports.Finding(r.Result, summary), "", reports.Goal{}, timelines, job...)
+	case isUniform:
+		return r.sharedTimeline(summary, timelines[0], columns[0], about)
+	case job != nil:
+		columns = append(columns, job[len(job)-1])
 	}
-	return r.timelineChart("throughput", about, summary, timelines, columns...)
+	return r.timelineChart("throughput", reports.Finding(r.Result, summary), about, summary, timelines, columns...)
 }
 
-// jobColumns draws when the first job runs, and how long it takes. Its operations can be too few to show among the
-// others, and too quick for the time axis. It returns nil if there is no job.
+// sharedTimeline draws the throughput of t in one panel, which stands for all strategies.
+func (r *run) sharedTimeline(g reports.Goal, t timeline, col column, notes string) *Chart {
+	const height = 150
+	notes = " The line is that of " + t.Name + "." + r.timelineNotes([]timeline{t}) + notes
+	c := r.newChart("throughput", reports.Finding(r.Result, g), notes)
+	f, left := c.figure, float64(marginLeft+tickWidth)
+	f.text(col.heading, headingStyle, point{left, f.height + 6}, alignLeft)
+	top := f.height + 31
+	t.color = gray
+	t.drawPanel(f, col, box{left, top, marginRight, top + height}, result.Window{})
+	f.height = top + height + 20
+	return c
+}
+
+// jobColumns draws when a job runs and, if the SLO limits that, how long it takes. Its operations can be too few to
+// show among the others, and too quick for the time axis. It returns nil unless the duration of some job has a limit
+// or depends on the strategy.
 func (r *run) jobColumns() []column {
-	var name string
+	varied, _ := reports.VariedJob(r.Result)
+	name := varied
 	for _, s := range r.strategies {
 		if i := slices.IndexFunc(s.Workloads, isJob); i >= 0 && s.Workloads[i].Series != nil {
 			name = cmp.Or(name, s.Workloads[i].Name)
@@ -241,9 +276,12 @@ func (r *run) jobColumns() []column {
 	if name == "" {
 		return nil
 	}
-	objective, _ := reports.FindObjective(r.Result, func(q result.Quantity) bool {
+	objective, isLimited := reports.FindObjective(r.Result, func(q result.Quantity) bool {
 		return q.Metric == metric.JobDuration && cmp.Or(q.Selector["workload"], name) == name
 	})
+	if varied == "" && !isLimited {
+		return nil
+	}
 	jobs := map[string]timeline{}
 	var rates []float64
 	var durations []row
@@ -259,17 +297,48 @@ func (r *run) jobColumns() []column {
 		}
 		durations = append(durations, duration)
 	}
-	return []column{{
+	columns := []column{{
 		heading: name + " (ops/s)",
 		axis:    func(ticks int) axis { return linearAxis(rates, ticks, text.Compact.Short) },
 		draw: func(t timeline, f *figure, p panel) {
 			job := jobs[t.Name]
 			job.drawLine(f, p, job.throughput, false)
 		},
-	}, {
-		heading: heading,
-		values:  newDotChart(durations),
 	}}
+	if isLimited {
+		columns = append(columns, column{heading: heading, values: newDotChart(durations)})
+	}
+	return columns
+}
+
+// errorTimeline takes the place of the P99 over time if [reports.FailsFast] holds.
+func (r *run) errorTimeline(p99 reports.Goal) *Chart {
+	timelines := r.timelines(p99.Quantity)
+	labels := p99
+	labels.Readings = map[string]reports.Reading{}
+	for _, t := range timelines {
+		v := p99.Readings[t.Name]
+		v.Text = "P99 " + v.Text
+		errors := text.Percent(reports.ErrorRate(t.Strategy, p99)) + " errors"
+		if !strings.Contains(reports.VerdictNote(t.Strategy, p99.Quantity), errors) {
+			v.Text = errors + ", " + v.Text
+		}
+		labels.Readings[t.Name] = v
+	}
+	title := reports.Finding(r.Result, p99)
+	return r.timelineChart("p99", title, " "+reports.SuccessesOnly, labels, timelines, errorColumn(timelines))
+}
+
+func errorColumn(timelines []timeline) column {
+	var rates []float64
+	for _, t := range timelines {
+		rates = append(rates, t.errorRates()...)
+	}
+	return column{
+		heading: "Error rate",
+		axis:    func(int) axis { return linearAxis(rates, 2, text.Percent) },
+		draw:    func(t timeline, f *figure, p panel) { t.drawLine(f, p, t.errorRates(), false) },
+	}
 }
 
 func isJob(w result.Workload) bool { return w.Job != nil }
@@ -298,19 +367,11 @@ func (r *run) p99Timeline(p99 reports.Goal) *Chart {
 	if quantile(errorRates, 1) >= reports.BeyondP99 {
 		about = " " + reports.SuccessesOnly + " Dark gray marks the time in which at least 1% fail." + about
 		if len(resources) < 2 { // There is room for three columns.
-			columns = append(columns, column{
-				heading: "Error rate",
-				axis:    func(int) axis { return linearAxis(errorRates, 2, text.Percent) },
-				draw:    func(t timeline, f *figure, p panel) { t.drawLine(f, p, t.errorRates(), false) },
-			})
+			columns = append(columns, errorColumn(timelines))
 		}
 	}
 	columns = append(columns, resources...)
-	shares := [][]float64{1: {1}, 2: {0.64, 0.36}, 3: {0.39, 0.26, 0.35}}[len(columns)]
-	for i := range columns {
-		columns[i].share = shares[i]
-	}
-	return r.timelineChart("p99", about+aboutResources, p99, timelines, columns...)
+	return r.timelineChart("p99", reports.Finding(r.Result, p99), about+aboutResources, p99, timelines, columns...)
 }
 
 // resourceColumns draws the resources that are busy enough to explain a latency. The notes explain their marks.
@@ -336,7 +397,7 @@ func (r *run) resourceColumns(timelines []timeline, p99 reports.Goal) (columns [
 	if saturates {
 		notes += " CPU is a mean, and pale bars mark the saturations that may explain the latency."
 	}
-	isBusy := func(t timeline) bool { return quantile(t.cpu, 1) >= minTimelineCPU }
+	isBusy := func(t timeline) bool { return quantile(t.cpu, 1) >= busyUtilization }
 	if saturates || slices.ContainsFunc(timelines, isBusy) {
 		columns = append(columns, column{
 			heading: "CPU of the busiest node",
@@ -417,11 +478,15 @@ func (t timeline) drawFailures(f *figure, p panel) {
 
 // timelineChart draws a row of panels for each timeline, labeled with its value of g. The notes
 // explain what the columns draw, each after a space.
-func (r *run) timelineChart(name, notes string, g reports.Goal, timelines []timeline, columns ...column) *Chart {
-	const nameWidth, tickWidth = 150, 48
-	title := cmp.Or(r.finding(g), r.describeRange(g), g.Title())
+func (r *run) timelineChart(name, title, notes string, g reports.Goal, timelines []timeline, columns ...column) *Chart {
+	const nameWidth = 150
+	shares := [][]float64{1: {1}, 2: {0.64, 0.36}, 3: {0.39, 0.26, 0.35}}[len(columns)]
+	for i := range columns {
+		columns[i].share = shares[i]
+	}
 	c := r.newChart(name, title, r.timelineNotes(timelines)+r.windowNote(timelines, g)+notes)
-	f, heading := c.figure, noteStyle.withColor(ink).withBold(true)
+	c.footnotes = r.footnotes
+	f, heading := c.figure, headingStyle
 	height := max(56, min(150, 240/float64(len(timelines))))
 	f.height += 15
 	for i, t := range timelines {
@@ -522,7 +587,7 @@ func (r *run) timelineNotes(timelines []timeline) string {
 	if slices.ContainsFunc(timelines, func(t timeline) bool { return len(t.Series.Migrations) > 0 }) {
 		notes += " A black bar marks a slot migration."
 	}
-	if len(timelines) < len(r.strategies) {
+	if len(timelines) == maxTimelines && len(r.strategies) > maxTimelines {
 		notes += fmt.Sprintf(" Only the first %d of %d strategies are shown.", len(timelines), len(r.strategies))
 	}
 	return notes
@@ -538,8 +603,10 @@ func (t timeline) drawName(f *figure, y, width float64, g reports.Goal) float64 
 	for _, line := range bold.wrapName(t.Name, width) {
 		add(line, bold)
 	}
-	add(g.Readings[t.Name].Text, noteStyle.withColor(ink))
-	for _, line := range noteStyle.wrap(reports.VerdictNote(t.Strategy, g.Quantity), width, 2) {
+	if v, ok := g.Readings[t.Name]; ok {
+		add(v.Text, noteStyle.withColor(ink))
+	}
+	for _, line := range noteStyle.wrap(reports.VerdictNote(t.Strategy, g.Quantity)+t.marks, width, 2) {
 		add(line, noteStyle.withColor(t.color))
 	}
 	for _, note := range t.runNotes(g) {
@@ -567,7 +634,7 @@ func (t timeline) drawName(f *figure, y, width float64, g reports.Goal) float64 
 // workNote says how long the named work takes. A projected time leaves no room for the name.
 func workNote(name string, micros float64, isProjected bool) string {
 	if isProjected {
-		return "takes about " + text.Span(micros/1e6)
+		return "takes about " + text.Micros.Short(micros)
 	}
 	return name + " takes " + text.Micros.Short(micros)
 }
@@ -577,7 +644,7 @@ func (t timeline) runNotes(g reports.Goal) (notes []string) {
 	if outages := t.outages(g); len(outages) == 1 && !outages[0].Ongoing && t.Seeds > 1 {
 		notes = append(notes, "this run: "+text.Seconds(outages[0].ToS-outages[0].FromS))
 	}
-	if limit := limitOn(t.Strategy, g); limit != nil && limit.FailedSeeds > 0 && limit.FailedSeeds < t.Seeds {
+	if limit := reports.LimitOn(t.Strategy, g); limit != nil && limit.FailedSeeds > 0 && limit.FailedSeeds < t.Seeds {
 		notes = append(notes, fmt.Sprintf("limit missed in %d of %d runs", limit.FailedSeeds, t.Seeds))
 	}
 	if f := t.Accounting.Fault; f != nil && f.UnrecoveredSeeds > 0 && f.UnrecoveredSeeds < t.Seeds {
@@ -669,10 +736,16 @@ func (t timeline) drawRates(f *figure, p panel) {
 		f.line(pen{color: tint(gray, 0.8)}, slices.Concat(attempted, served)...)
 	}
 	t.drawLine(f, p, t.throughput, false)
+	if t.hasOfferedLoad() {
+		f.line(offeredPen, t.points(p, t.offered)...)
+	}
 	if t.hasRedirects() {
 		f.line(pen{color: ink, width: 0.75}, t.points(p, t.redirects)...)
 	}
 }
+
+// hasOfferedLoad reports whether the load is known, and independent of the throughput.
+func (t timeline) hasOfferedLoad() bool { return t.Series.Offered != nil && !t.IsClosedLoop() }
 
 // hasRedirects reports whether there are ever enough redirects to affect the P99.
 func (t timeline) hasRedirects() bool {

@@ -127,3 +127,11 @@ func TestCulpritOfMostRunsRemains(t *testing.T) {
 		t.Errorf("got %+v, want only %+v", got, want)
 	}
 }
+
+func TestMeanOfIntegersIsWhole(t *testing.T) {
+	periods := count("periods", 9, "period")
+	periods.Value = 9.67
+	if got, want := say("%s, %s", periods, count("limit", 1.5, "core")).String(), "10 periods, 1.5 cores"; got != want {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}

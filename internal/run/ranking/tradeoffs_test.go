@@ -84,3 +84,10 @@ func TestLessDurabilityIsACost(t *testing.T) {
 }
 
 func tradeOffs(s, base *result.Strategy) []result.TradeOff { return comparison{s, base}.tradeOffs() }
+
+func TestNegligibleStaleReadsAreNoPrice(t *testing.T) {
+	s := &result.Strategy{Workloads: []result.Workload{{Name: "a", StaleRate: 4e-7}, {Name: "b", StaleRate: 1e-3}}}
+	if got := staleReads(s); len(got) != 1 || got[0].Subject != "b" {
+		t.Errorf("got %v, want only the stale reads of b", got)
+	}
+}

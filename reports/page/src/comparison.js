@@ -44,10 +44,11 @@ export function drawComparisons({ charts, load, provenance }, runs, onSelect) {
   setChildren(
     byId("charts"),
     panels.map((panel, i) =>
-      el("div", {}, el("h3", {}, charts[i].title), panel, el("p", { class: "small" }, charts[i].note)),
+      el("div", {}, el("h3", {}, charts[i].finding), panel, el("p", { class: "small" }, charts[i].note)),
     ),
   );
   for (const [i, panel] of panels.entries()) {
+    if (i > 0 && charts[i].moot) continue; // Its title says it all.
     const rows = charts[i].rows.map((row) => {
       const run = runs.find(({ name }) => name === row.name);
       const name = `${verdictLabel(row.verdict, run).split(" ")[0]} ${row.name}`;

@@ -54,12 +54,13 @@ function rateLines(runs, field) {
 /** Returns the chart of successful operations. In this and the next two functions, runs[0] is the main run. */
 export function throughputChart(runs) {
   const offered = runs[0].slowdown * runs[0].strategy.offered_load;
-  return {
-    title: "Throughput",
-    format: formatRate,
-    lines: rateLines(runs, "throughput"),
-    limit: offered > 0 && { name: "mean offered load", value: offered },
-  };
+  const chart = { title: "Throughput", format: formatRate, lines: rateLines(runs, "throughput") };
+  if (offered > 0 && runs[0].strategy.peak && runs[0].series.offered_load) {
+    const [line] = rateLines([runs[0]], "offered_load");
+    chart.lines.push({ ...line, name: "offered load", color: "var(--text)" });
+    return chart;
+  }
+  return { ...chart, limit: offered > 0 && { name: "mean offered load", value: offered } };
 }
 
 /** Returns the chart of failed operations. */

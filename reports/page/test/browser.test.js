@@ -232,7 +232,8 @@ test("opens with the answer and the comparison, on a laptop and on a phone", asy
   const page = await open("counter");
   const answer = await page.innerText("#answer");
   assert.equal(await page.locator("main").getByText(answer).count(), 1);
-  assert.deepEqual(await page.locator("#charts h3").allTextContents(), ["P99 latency", "Throughput"]);
+  const titles = await page.locator("#charts h3").allTextContents();
+  assert.match(titles.join("\n"), /^\S+ ends the overload, and P99 .*\n\S+ raises throughput from .*$/);
   assert.match(await page.innerText("#charts-note"), /^Load: \d+k ops\/s/);
   for (const [size, chartsInView] of [
     [{ width: 1366, height: 660 }, 2],
@@ -271,7 +272,7 @@ test("compares the strategies by the missed objective, in the colors of their ve
   const blue = ["rgb(0, 114, 178)", "rgb(63, 159, 224)"];
   const red = ["rgb(204, 43, 29)", "rgb(242, 96, 79)"];
   const page = await open("export", { colorScheme: "light" });
-  assert.equal(await page.innerText(`${FIRST_CHART} h3`), "P99 latency of checkout at the peak");
+  assert.match(await page.innerText(`${FIRST_CHART} h3`), /lowers P99 latency of checkout at the peak from/);
   assert.match(await page.textContent(FIRST_CHART), /limit: 2 ms.*\d ms.*\d µs/);
   assert.equal(await page.locator("#timeline h3", { hasText: "P99 latency of checkout" }).count(), 1);
   const [limit] = await page
@@ -292,7 +293,7 @@ test("compares the strategies by the missed objective, in the colors of their ve
 test("draws bars in proportion", async () => {
   const { rows } = contentOf(readFileSync(pageFile("rate"), "utf8")).charts[0];
   const page = await open("rate");
-  assert.equal(await page.innerText(`${FIRST_CHART} h3`), "Throughput");
+  assert.match(await page.innerText(`${FIRST_CHART} h3`), /throughput .*ops\/s/i);
   const widths = await page
     .locator(`${FIRST_CHART} .mark`)
     .evaluateAll((bars) => bars.map((bar) => bar.width.baseVal.value));
