@@ -205,7 +205,10 @@ func TestOneQueueHasOneColumn(t *testing.T) {
 		r.Strategies[0].Workloads = slices.Repeat([]result.Workload{{Queue: new(result.Queue)}}, queues)
 		r.Indicator = result.Indicator{Name: "P99 queue wait (jobs)",
 			Metric: result.MetricKey{ID: metric.QueueWaitP99, Workload: "jobs"}}
-		all := slices.DeleteFunc(columns(r), func(c column) bool { return !strings.Contains(c.header, "QUEUE WAIT") })
+		all := slices.DeleteFunc(
+			columns(r, nil),
+			func(c column) bool { return !strings.Contains(c.header, "QUEUE WAIT") },
+		)
 		if len(all) != queues {
 			t.Errorf("got %d columns for the wait in %d queues", len(all), queues)
 		}

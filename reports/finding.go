@@ -133,7 +133,7 @@ func describeService(r *result.Result, g Goal) string {
 	case len(overloaded) == len(all):
 		return Subject(overloaded, len(all), "is", "are") + " overloaded, at " + rates + scope
 	case overloaded != nil:
-		return Subject(overloaded, len(all), "is", "are") + " overloaded"
+		return fmt.Sprintf("The load is too high for %d of %d strategies", len(overloaded), len(all))
 	case behind != nil:
 		return Subject(behind, len(all), "falls", "fall") + " behind the offered load"
 	case len(all) == 1 && ServesLoad(all[0], g):

@@ -49,7 +49,8 @@ func TestMaxThroughput(t *testing.T) {
 func TestP99VersusLoad(t *testing.T) {
 	search := newCapacity()
 	search.Strategies[0].Rate[0] = 50.5e3 // for a linear axis
-	c := findChart(t, ForCapacity(search), "p99-vs-load")
+	charts := ForCapacity(search)
+	c := findChart(t, charts, "p99-vs-load")
 	checkTitle(t, c, charts[0].Title)
 	findLabel(t, c, "P99 latency by offered load.")
 	// The strategies share one panel, in which a reaches 50.5k ops/s and b 202k.
@@ -103,8 +104,8 @@ func TestCurveFollowsWorkloadLimit(t *testing.T) {
 		s.Curve = append(s.Curve, result.LoadPoint{Factor: load, Offered: 1e5 * load, P99: 200, WorkloadP99: limit})
 	}
 	c := findChart(t, ForCapacity(&result.Capacity{Strategies: []result.StrategyCapacity{s}}), "p99-vs-load")
-	if !strings.HasPrefix(c.Title, "P99 latency of bids") {
-		t.Errorf("the chart shows %q", c.Title)
+	if !strings.HasPrefix(c.About, "P99 latency of bids") {
+		t.Errorf("the chart shows %q", c.About)
 	}
 	findLabel(t, c, "Offered load (ops/s, log scale)")
 	if !slices.ContainsFunc(c.figure.labels, func(l label) bool { return strings.HasSuffix(l.text, " 3 ms") }) {
