@@ -23,13 +23,15 @@ const interruptedSearch = "The search was interrupted, so some options may not h
 func Advice(a *result.Advice, withDetails bool) *doc.Document {
 	a = result.Rounded(a)
 	r := a.Result
+	var explained []*result.Strategy // The table of all options stands alone.
 	if !withDetails {
 		r = Shortlist(a)
+		explained = recommended(a, r)
 	}
 	d := Result(r, false)
 	d.Blocks = []doc.Block{
 		{Lines: adviceProblemLines(a, withDetails)}, {Lines: recommendationLines(a)}, {Lines: disallowedLines(a)},
-		{Lines: adviceSLOLines(r)}, {Table: strategies(r, recommended(a, r))},
+		{Lines: adviceSLOLines(r)}, {Table: strategies(r, explained)},
 	}
 	if withDetails {
 		d.Add(adviceDetails(a)...)
