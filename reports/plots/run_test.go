@@ -493,3 +493,10 @@ func TestTitleLeavesOutTheKindOfError(t *testing.T) {
 	}
 	checkTitle(t, ForResult(r)[0], "b lowers error rate from 7.00% to 0.001%")
 }
+
+// Results of version 1.0 have no series for it.
+func TestUnknownOfferedLoadIsNotDrawn(t *testing.T) {
+	s := newStrategy("a", 180e3, 300)
+	s.Series.P99[50] = 20e3
+	checkLabelCount(t, findChart(t, ForResult(newResult(s)), "throughput"), "offered load", 0)
+}

@@ -745,7 +745,7 @@ func (t timeline) drawRates(f *figure, p panel) {
 }
 
 // hasOfferedLoad reports whether the load is known, and independent of the throughput.
-func (t timeline) hasOfferedLoad() bool { return t.Series.Offered != nil && !t.IsClosedLoop() }
+func (t timeline) hasOfferedLoad() bool { return len(t.Series.Offered) > 0 && !t.IsClosedLoop() }
 
 // hasRedirects reports whether there are ever enough redirects to affect the P99.
 func (t timeline) hasRedirects() bool {
