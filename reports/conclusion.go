@@ -48,6 +48,8 @@ var shortfalls = map[result.Term]string{
 	result.ByCost:     "costs more",
 	result.ByMachines: "takes more machines",
 	result.ByMargin:   "leaves a smaller margin",
+
+	result.ByCondition: "has a caveat",
 }
 
 // decisionLines says why the winner of r has won, if the runner-up meets the SLO too.
@@ -59,16 +61,14 @@ func decisionLines(r *result.Result) []doc.Line {
 	if s == nil || !s.SLO.IsMet() {
 		return nil
 	}
-	return runnerUpLines(r.Decision, catchesOf(s))
+	return runnerUpLines(r.Decision)
 }
 
-// runnerUpLines says why a runner-up with the given catches comes second, unless it does not do the work.
-func runnerUpLines(d *result.Decision, catches []string) []doc.Line {
+// runnerUpLines says why the runner-up comes second, unless it does not do the work.
+func runnerUpLines(d *result.Decision) []doc.Line {
 	switch {
 	case d.Term == result.ByName:
 		return []doc.Line{line("", "It ties with "+d.RunnerUp+".")}
-	case d.Term == result.ByCondition:
-		return []doc.Line{line("", withCaveats("Next is "+d.RunnerUp, catches)+".")}
 	case shortfalls[d.Term] != "":
 		return []doc.Line{line("", "Next is "+d.RunnerUp+", which "+shortfalls[d.Term]+".")}
 	}
@@ -143,7 +143,7 @@ func mainMiss(s *result.Strategy) *result.Threshold {
 func describeGain(r *result.Result, s, base *result.Strategy) string {
 	was := mainMiss(base)
 	if base.SLO.IsMet() { // The table shows an objective in place of an indicator with the same metric.
-		for _, t := range base.SLO.Thresholds {
+		for _, t := range withoutCalmPeaks(r, base.SLO.Thresholds) {
 			if !t.IsDefault && r.Indicator.Metric == (result.MetricKey{ID: t.Quantity.Metric}) {
 				was = &t
 			}
@@ -166,7 +166,7 @@ func describeGain(r *result.Result, s, base *result.Strategy) string {
 	case was.Caps(metric.Overloaded) && (now.Verdict == result.Inconclusive || s.SLO.Gaps(result.TimeRoot) != nil):
 		return "may keep up with the load"
 	case was.Caps(metric.Overloaded):
-		return describeKeepingUp(s)
+		return describeKeepingUp(r, s)
 	case isLocal(now) && s.SLO.IsMet():
 		return verdictWords[result.Pass] + localClause(now)
 	case was.Caps(metric.RecoveryTime) && now.Value == 0:
@@ -189,9 +189,9 @@ func describeGain(r *result.Result, s, base *result.Strategy) string {
 }
 
 // describeKeepingUp returns a predicate for a strategy that ends an overload, with its first objective.
-func describeKeepingUp(s *result.Strategy) string {
+func describeKeepingUp(r *result.Result, s *result.Strategy) string {
 	msg := "keeps up with the load"
-	i := slices.IndexFunc(s.SLO.Thresholds, func(t result.Threshold) bool { return t.AtPeak })
+	i := slices.IndexFunc(s.SLO.Thresholds, func(t result.Threshold) bool { return t.AtPeak && !isCalmPeak(r, t) })
 	if i < 0 {
 		i = slices.IndexFunc(s.SLO.Thresholds, func(t result.Threshold) bool {
 			return !t.Never && !t.Caps(metric.Overloaded) && (!t.IsDefault || t.Quantity.IsLatency())
@@ -216,9 +216,13 @@ func describeKeepingUp(s *result.Strategy) string {
 // isLocal reports whether t is a latency that is too short for any round trip. It is then the time of a hit in a
 // local cache or of a buffered write, which is a constant of the model.
 func isLocal(t *result.Threshold) bool {
-	const shortestTrip = 1 // in microseconds
-	return t.Quantity.IsLatency() && 0 < t.Value && t.Value < shortestTrip
+	return t.Quantity.IsLatency() && isLocalTime(float64(t.Value))
 }
+
+func isLocalTime(micros float64) bool { return 0 < micros && micros < 1 }
+
+// localLatency takes the place of a latency for which [isLocal] holds.
+const localLatency = "under 1 µs"
 
 // localClause takes the place of the value of t, for which [isLocal] holds.
 func localClause(t *result.Threshold) string {
@@ -244,7 +248,7 @@ func describePrice(s, base *result.Strategy) string {
 	after += describeSlowerJobs(s, base)
 	own := describeTradeOffs(
 		slices.DeleteFunc(slices.Clone(s.TradeOffs), result.TradeOff.IsCondition),
-		slices.DeleteFunc(slices.Clone(s.Caveats), func(c result.Caveat) bool { return isCondition(c.Text) }),
+		slices.DeleteFunc(s.Caveats.Catches(), isCondition),
 	)
 	if own != "" {
 		costs = slices.Insert(costs, 0, own)
@@ -354,7 +358,7 @@ func tally(r *result.Result) string {
 }
 
 // noteLines explains each of the rows that is inconclusive, or that misses the SLO for another reason than the
-// leading one. Rows with the same reason share a line. It ends with what the latencies of the table leave out.
+// leading one. Rows with the same reason share a line. It ends with what the table leaves out or assumes.
 func noteLines(r *result.Result, rows []*result.Strategy) []doc.Line {
 	var open, problems messageGroups
 	var groups [][]*result.Strategy
@@ -380,7 +384,7 @@ func noteLines(r *result.Result, rows []*result.Strategy) []doc.Line {
 	if note := latencyNote(r); note != "" {
 		lines = append(lines, line("NOTE", note))
 	}
-	return lines
+	return append(lines, assumedLines(r)...)
 }
 
 // describeReason says why a group of strategies with the same kind of problem misses the SLO, and names a setting

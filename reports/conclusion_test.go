@@ -111,7 +111,7 @@ func TestRunnerUpIsARealChoice(t *testing.T) {
 		want    string
 	}{
 		{result.ByCost, result.Pass, "Next is b, which costs more."},
-		{result.ByCondition, result.Pass, "Next is b (only if p can tolerate stale reads)."},
+		{result.ByCondition, result.Pass, "Next is b, which has a caveat."},
 		{result.ByName, result.Pass, "It ties with b."},
 		{result.ByName, result.Fail, ""},
 		{result.ByVerdict, result.Fail, ""},
@@ -205,7 +205,10 @@ func TestOneQueueHasOneColumn(t *testing.T) {
 		r.Strategies[0].Workloads = slices.Repeat([]result.Workload{{Queue: new(result.Queue)}}, queues)
 		r.Indicator = result.Indicator{Name: "P99 queue wait (jobs)",
 			Metric: result.MetricKey{ID: metric.QueueWaitP99, Workload: "jobs"}}
-		all := slices.DeleteFunc(columns(r), func(c column) bool { return !strings.Contains(c.header, "QUEUE WAIT") })
+		all := slices.DeleteFunc(
+			columns(r, nil),
+			func(c column) bool { return !strings.Contains(c.header, "QUEUE WAIT") },
+		)
 		if len(all) != queues {
 			t.Errorf("got %d columns for the wait in %d queues", len(all), queues)
 		}

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"hotslot/internal/text"
+	"hotslot/reports/doc"
 	"hotslot/result"
 )
 
@@ -16,10 +17,11 @@ func describeFault(s *result.Strategy, f *result.Fault, failed string) string {
 		damage = append(damage, failed+" operations fail")
 	}
 	if f.LostWrites > f.Unflushed {
-		damage = append(damage, "the cluster loses "+text.Plural(f.LostWrites-f.Unflushed, "acknowledged write"))
+		lost := text.Whole(f.LostWrites - f.Unflushed)
+		damage = append(damage, "the cluster loses "+text.Plural(lost, "acknowledged write"))
 	}
 	if f.Unflushed > 0 {
-		damage = append(damage, "clients fail to flush "+text.Plural(f.Unflushed, "acknowledged write"))
+		damage = append(damage, "clients fail to flush "+text.Plural(text.Whole(f.Unflushed), "acknowledged write"))
 	}
 	clauses := []string{triggerClause(s, &f.Trigger, f.Nodes)}
 	if f.Others > 0 {
@@ -36,9 +38,9 @@ func describeFault(s *result.Strategy, f *result.Fault, failed string) string {
 		}
 	}
 	if f.Failovers >= 0.5 && f.Recovered {
-		course += ", with " + text.Plural(f.Failovers, "failover")
+		course += ", with " + text.Plural(text.Whole(f.Failovers), "failover")
 	} else if f.Failovers >= 0.5 {
-		course += ", after " + text.Plural(f.Failovers, "failover")
+		course += ", after " + text.Plural(text.Whole(f.Failovers), "failover")
 	}
 	if damage != nil && len(f.Outages) > 1 {
 		course += "; during the outages, " + text.List(damage)
@@ -51,12 +53,6 @@ func describeFault(s *result.Strategy, f *result.Fault, failed string) string {
 	}
 	if after := stateAfter(s, f); after != nil && f.Recovered {
 		clauses = append(clauses, "afterward, "+strings.Join(after, ", and "))
-	}
-	switch f.RestartAddress {
-	case result.SameAddress:
-		clauses = append(clauses, "stopped nodes keep their addresses")
-	case result.NewAddress:
-		clauses = append(clauses, "stopped nodes lose their addresses")
 	}
 	for i, clause := range clauses {
 		clauses[i] = sentence(clause)
@@ -141,4 +137,15 @@ func stateAfter(s *result.Strategy, f *result.Fault) (clauses []string) {
 		clauses = append(clauses, fmt.Sprintf("%d primaries have no replica", f.Unprotected))
 	}
 	return clauses
+}
+
+// assumedLines states the default for the addresses of stopped nodes, if some fault depends on it.
+func assumedLines(r *result.Result) []doc.Line {
+	keepsAddresses := func(s *result.Strategy) bool {
+		return s.Accounting.Fault != nil && s.Accounting.Fault.RestartAddress == result.SameAddress
+	}
+	if !anyStrategy(r, keepsAddresses) {
+		return nil
+	}
+	return []doc.Line{line("ASSUMED", `Stopped nodes keep their addresses, unless cluster.restart_address is "new".`)}
 }

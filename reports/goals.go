@@ -3,6 +3,7 @@ package reports
 import (
 	"maps"
 	"slices"
+	"strings"
 
 	"hotslot/internal/metric"
 	"hotslot/internal/text"
@@ -62,7 +63,7 @@ func (g *Goal) IsZero() bool {
 
 // Objectives returns a goal for each quantity that the scenario's SLO names, starting with those that
 // some strategy misses. Default limits are left out, unless the baseline misses nothing else. A quantity that is
-// also judged at the peak of the load has its value there, unless only the whole run misses.
+// also judged at the peak of the load has its value there, unless the trouble is at another time.
 func Objectives(r *result.Result) (goals []Goal) {
 	var seen []result.Quantity
 	base := &r.Strategies[r.Baseline]
@@ -75,7 +76,7 @@ func Objectives(r *result.Result) (goals []Goal) {
 	}
 	for _, verdict := range []result.Verdict{result.Fail, result.Inconclusive, result.Pass} {
 		for _, s := range r.Ordered() {
-			all := s.SLO.With(verdict)
+			all := withoutCalmPeaks(r, s.SLO.With(verdict))
 			for _, t := range all {
 				if q := statedQuantity(t); !t.IsDefault && !slices.ContainsFunc(seen, q.Equal) {
 					seen = append(seen, q)
@@ -124,7 +125,7 @@ func objective(r *result.Result, stated result.Threshold) Goal {
 		}
 		v := Reading{
 			Value:   t.Mean(),
-			Text:    formatObjective(s, t),
+			Text:    strings.TrimSuffix(formatObjective(s, t), topErrorKind(s.Errors)),
 			AtLeast: t.AtLeast,
 			Rising:  objectiveRises(s, t),
 			Limit:   strictestLimit(s, t.Quantity),
@@ -148,6 +149,9 @@ func (g Goal) Measure(r *result.Result, value func(*result.Strategy) result.Mean
 		v := Reading{Value: value(s), Text: "no data"}
 		if text.Finite(v.Value.Mean) {
 			v.Text, v.Rising = g.Unit.Short(v.Value.Mean), isRising(s, g.Quantity)
+		}
+		if g.Quantity.IsLatency() && isLocalTime(v.Value.Mean) {
+			v.Text = localLatency
 		}
 		if v.Rising {
 			v.Text += risingMark

@@ -23,7 +23,7 @@ const (
 // details follow.
 func summary(r *result.Result, withDetails bool) []doc.Block {
 	rows := r.Ordered()
-	table, notes := doc.Block{Table: strategies(r, rows)}, doc.Block{Lines: noteLines(r, rows)}
+	table, notes := doc.Block{Table: strategies(r, concluded(r))}, doc.Block{Lines: noteLines(r, rows)}
 	if slices.ContainsFunc(r.Strategies, func(s result.Strategy) bool { return !s.Idle }) {
 		notes.Lines = append(notes.Lines, costLines(r)...)
 		return []doc.Block{{Lines: answer(r)}, table, notes, failedAssertions(r), autoSeeds(r)}
@@ -49,7 +49,7 @@ type column struct {
 
 // columns returns the columns that follow the strategy name: throughput, the metrics of the SLO, and what explains
 // or pays for the difference.
-func columns(r *result.Result) []column {
+func columns(r *result.Result, conditions map[string][]string) []column {
 	served := servedThroughput(r)
 	all := []column{{header: strings.ToUpper(served.Name), metric: metric.Throughput,
 		cell: func(s *result.Strategy) string { return formatThroughput(s, served) }}}
@@ -67,7 +67,7 @@ func columns(r *result.Result) []column {
 	return append(all,
 		column{header: "MONTHLY COST", showIfIdle: true, cell: cost},
 		column{header: "TRADE-OFFS", showIfIdle: true, cell: func(s *result.Strategy) string {
-			return tradeOffCell(s, &r.Strategies[r.Baseline], all)
+			return tradeOffCell(s, &r.Strategies[r.Baseline], all, conditions[s.Name])
 		}})
 }
 
@@ -85,7 +85,7 @@ func anyStrategy(r *result.Result, is func(*result.Strategy) bool) bool {
 func objectiveColumns(r *result.Result) (all []column) {
 	for _, t := range shownObjectives(r) {
 		header := strings.ToUpper(objectiveName(&t))
-		isNeeded := t.Quantity.HasWindow() || anyStrategy(r, func(s *result.Strategy) bool {
+		isNeeded := t.Quantity.HasWindow() || isCalmPeak(r, t) || anyStrategy(r, func(s *result.Strategy) bool {
 			whole, peak := s.SLO.Find(t.Quantity), findAtPeak(s, t.Quantity)
 			return whole != nil && (peak == nil || whole.Verdict != result.Pass && peak.Verdict == result.Pass)
 		})
@@ -182,6 +182,9 @@ func explainingColumns(r *result.Result) (all []column) {
 		id == metric.BusiestNode || id == metric.LongestBusy
 	add(in.Metric != result.MetricKey{} && !isCovered, strings.ToUpper(in.Name), id, func(s *result.Strategy) string {
 		mean := text.IndicatorUnit(in).Number(float64(s.Indicator))
+		if in.Unit == "%" {
+			mean = text.MeasuredShare(result.One(float64(s.Indicator)))
+		}
 		if p, leading := s.Problem(), subjectOf(r).Cause(); p != nil && leading != nil && p.Rule == leading.Rule &&
 			in.Metric.ID.Info().IsUtilization {
 			return cmp.Or(formatEpisode(p, float64(s.Indicator)), mean)
@@ -227,6 +230,8 @@ func formatP99(s *result.Strategy) string {
 	switch {
 	case !s.HasLatency():
 		return text.Unknown
+	case isLocalTime(p99.Mean):
+		return localLatency
 	case s.Latency.Rising:
 		return text.Micros.Mean(p99) + risingMark
 	}
@@ -287,10 +292,12 @@ func longestWait(s *result.Strategy) string {
 	return formatWait(slices.Max(waits))
 }
 
-// strategies returns the table that compares some rows of r.
-func strategies(r *result.Result, rows []*result.Strategy) text.Table {
+// strategies returns the table that compares the strategies of r. The text above it gives the conditions of the
+// explained ones.
+func strategies(r *result.Result, explained []*result.Strategy) text.Table {
+	rows := r.Ordered()
 	t := text.Table{KeepColumns: 2, Headers: []string{"", "STRATEGY"}}
-	columns := columns(r)
+	columns := columns(r, conditionCells(rows, explained))
 	for _, c := range columns {
 		t.Headers = append(t.Headers, c.header)
 	}
@@ -317,6 +324,9 @@ func strategies(r *result.Result, rows []*result.Strategy) text.Table {
 func formatLatency(us float64) string {
 	if us == 0 {
 		return text.Unknown
+	}
+	if isLocalTime(us) {
+		return localLatency
 	}
 	return text.Micros.Number(us)
 }
