@@ -50,6 +50,7 @@ type Mitigation struct {
 	Side     Side   `json:"side"`
 	// Recommended is set for the first option if it improves on the original and, if that has a catch or misses the
 	// SLO, for the best one that does not, or else has another catch.
+	// It is also set for the best throttle that meets the SLO.
 	Recommended  bool    `json:"recommended,omitzero"`
 	RestsOnGuess bool    `json:"rests_on_guess,omitzero"` // it works in only some cases of an unknown [Input]
 	Retest       *Retest `json:"retest,omitempty"`        // nil unless it was about to be recommended, and has ended

@@ -80,6 +80,8 @@ type StrategyCapacity struct {
 	// as in [Strategy]
 	OtherQuestion []TradeOff `json:"other_question,omitempty"`
 	Caveats       Caveats    `json:"caveats,omitempty"`
+	// at the answer; see [Strategy.Throttles]
+	Throttles []TradeOff `json:"throttles,omitempty"`
 	// of the runs at the answer or else at the limit, and about a start on which the answer depends
 	Doubts Doubts `json:"doubts,omitempty"`
 

@@ -163,10 +163,11 @@ func QuantityOf(id metric.ID) Quantity {
 
 // ComparedQuantities returns the quantities by which to compare runs of the given workloads, most serious
 // first. Job queues are compared by workload, because idle consumers of one do not help another.
+// So are rate limits, because a large workload would hide the refusals of a small one.
 func ComparedQuantities(workloads []Workload) (all []Quantity) {
 	for _, id := range metric.Compared() {
 		q := QuantityOf(id)
-		if q.Topic != metric.AboutQueues {
+		if q.Topic != metric.AboutQueues && q.Topic != metric.AboutRateLimits {
 			all = append(all, q)
 			continue
 		}

@@ -274,8 +274,10 @@ type Strategy struct {
 
 // A Peak holds the measurements of the period in which a load with steps or a ramp is within 5% of its highest rate.
 type Peak struct {
-	Period     Period  `json:"period" seeds:"first"`
-	Offered    float64 `json:"offered_load"` // in operations per second, without the bursts of jobs
+	Period  Period  `json:"period" seeds:"first"`
+	Offered float64 `json:"offered_load"` // in operations per second, without the bursts of jobs
+	// operations per second that rate limits refuse, besides those
+	Refusals   float64 `json:"rate_limited_per_s,omitzero"`
 	Throughput Mean    `json:"throughput"`
 	P99        Mean    `json:"p99_us"`
 	CPU        float64 `json:"cpu"` // utilization of the busiest main thread, while its node runs
@@ -360,6 +362,8 @@ type Workload struct {
 	WorkUnit string `json:"work_unit,omitzero"`
 	// work of one operation with each command, in that unit
 	WorkByCommand map[string]float64 `json:"work_by_command,omitempty"`
+	// share of the operations that its rate limit refuses; no other field counts them
+	RateLimited float64 `json:"rate_limited,omitzero"`
 	// share of the operations that clients refuse without asking a node
 	Refused   float64 `json:"refused,omitzero"`
 	StaleRate float64 `json:"stale_rate,omitzero"`                   // share of its reads that returned stale data

@@ -211,6 +211,8 @@ type Cell struct {
 	Rate  float64 `json:"ops_per_s"`  // at its peak, without rare jobs
 	Bytes float64 `json:"data_bytes"` // on all primaries
 
+	Throttles []TradeOff `json:"throttles,omitempty"` // see [Strategy.Throttles]
+
 	// Use holds the demand on each limited resource of the busiest node, as a share of what the node has. It can exceed
 	// 1. If a lost zone leaves the other nodes with more, it is the share then. It leaves out the resources that look
 	// idle because another has run out.

@@ -85,6 +85,7 @@ const (
 	ByCertainty   Term = "certainty"   // takes the place of ByVerdict if the runner-up is inconclusive
 	ByMiss        Term = "miss"        // how far it misses the stated objectives, and then the default ones
 	ByCapacity    Term = "capacity"    // takes the place of the verdict and the miss in a [Capacity]
+	ByRefusals    Term = "refusals"    // it throttles no workload; after ByHeadroom, it refuses less
 	ByDoubt       Term = "doubt"       // see [SLO.IsInDoubt]
 	ByHeadroom    Term = "headroom"    // see [Strategy.LacksHeadroom]
 	ByDataRisk    Term = "data-risk"   // it does not put data at risk

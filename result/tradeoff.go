@@ -13,6 +13,8 @@ type TradeOff struct {
 	// as much as before, but find less.
 	Needs float64 `json:"needs,omitzero"`
 	Unit  string  `json:"unit,omitzero"`
+	// For RateLimited, Baseline is the share that the baseline refuses.
+	Baseline float64 `json:"baseline,omitzero"`
 }
 
 // A TradeOffKind identifies a trade-off and the unit of its value.
@@ -57,6 +59,7 @@ const (
 	MoreMisses   TradeOffKind = "more-misses"   // likewise, if that is because its keys are evicted
 	WorkloadOff  TradeOffKind = "workload-off"  // it has no operations; no value
 	RefusedWork  TradeOffKind = "refused-work"  // share of the operations that clients refuse without asking a node
+	RateLimited  TradeOffKind = "rate-limited"  // share of the operations that its rate limit refuses
 	FailingWork  TradeOffKind = "failing-work"  // share of the operations that fail, if most do
 	DroppedJobs  TradeOffKind = "dropped-jobs"  // jobs that no consumer gets
 	LostMessages TradeOffKind = "lost-messages" // share of the published messages
@@ -74,7 +77,7 @@ const (
 
 // SkipsWork reports whether t leaves out some of a workload's work.
 func (t TradeOff) SkipsWork() bool {
-	return t.Kind == LessWork || t.Kind == LessData || t.Kind == MoreMisses || t.Kind == WorkloadOff
+	return t.Kind == LessWork || t.Kind == LessData || t.Kind == MoreMisses || t.Kind == WorkloadOff || t.RefusesMore()
 }
 
 // IsCondition reports whether t is something that must be true of the application, rather than a cost.

@@ -202,5 +202,5 @@ func (k TradeOffKind) validate() error {
 		LostDurability, BufferedWrites, CrossSlotErrors, WritesLost, FewerReplicas, MoreHardware, RenamedKeys,
 		SplitKeys, DroppedTag, OtherVersion, RepeatedIncrements, LessData, MoreMisses,
 		LessWork, WorkloadOff, RefusedWork, FailingWork, DroppedJobs, LostMessages, OtherLoad, EventOff,
-		EventChanged, WindowChanged, OtherPurpose, OtherAssumption)
+		EventChanged, WindowChanged, OtherPurpose, OtherAssumption, RateLimited)
 }

@@ -61,6 +61,7 @@ type behavior interface {
 	// prepare builds the tables of w, whose spec is valid. It must set w.keys.
 	prepare(w *Workload, primaries int, cache *Cache) error
 	// loads returns the loads of one run, at most [MaxLoads], numbered consecutively from o.load.
+	// [Spec.Rate] applies to the first.
 	loads(w *Workload, o sourceBase) []Load
 	// addKeyRates implements [Workload.AddKeyRates].
 	addKeyRates(w *Workload, rates []float64, opsPerSecond float64, match func(wire.Command) bool)
@@ -87,7 +88,7 @@ const (
 	commonSettings = `kind purpose preset value_size stored_size elements type grows distinct_integers prefill
 		wait_replicas flush_interval flush_count queue_rate processes zone read_from cache basis_name`
 	patternSettings    = "keys count tags slots shards spread same_slot"
-	rateSettings       = "rate arrivals steps ramp on_off"
+	rateSettings       = "rate rate_limit arrivals steps ramp on_off"
 	workerSettings     = "workers think_time pipeline"
 	commandSettings    = "ttl counts with_scores max_length script script_time script_absent_key"
 	blockingSettings   = "block_timeout consumer_group"

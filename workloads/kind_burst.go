@@ -76,7 +76,7 @@ func (s *Spec) checkKeysPerCommand() error {
 // Pace returns the time over which each burst is spread, by [Spec.Over] or by [Spec.RateLimit]. It is
 // zero for a burst at full speed.
 func (s *Spec) Pace() sim.Distribution {
-	if s.RateLimit == 0 {
+	if s.RateLimit == 0 || s.IsThrottled() {
 		return s.Over
 	}
 	nanos := math.Round(float64(s.Size) / s.RateLimit * float64(time.Second))

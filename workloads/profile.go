@@ -76,7 +76,7 @@ func (s Spec) rates(draw uint64) []Step {
 }
 
 // InitialRate returns the rate of an open-loop workload at the start of the run, in ops/s, averaged over its on
-// and off periods.
+// and off periods. It leaves out what the rate limit refuses.
 func (s *Spec) InitialRate() float64 {
 	rate := s.Rate
 	for _, step := range s.Steps {
@@ -84,6 +84,7 @@ func (s *Spec) InitialRate() float64 {
 			rate = step.Rate
 		}
 	}
+	rate = s.Admitted(rate)
 	if c := s.OnOff; c != nil {
 		rate *= c.On.Mean().Seconds() / (c.On.Mean().Seconds() + c.Off.Mean().Seconds())
 	}
@@ -93,7 +94,7 @@ func (s *Spec) InitialRate() float64 {
 // FinalRate is like [Spec.InitialRate] for the rate after the last step and the ramp.
 func (s *Spec) FinalRate() float64 {
 	rates := s.rates(0)
-	final := Spec{Rate: rates[len(rates)-1].Rate, OnOff: s.OnOff}
+	final := Spec{Rate: s.Admitted(rates[len(rates)-1].Rate), OnOff: s.OnOff}
 	return final.InitialRate()
 }
 

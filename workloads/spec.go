@@ -80,7 +80,7 @@ type Spec struct {
 	Every sim.Distribution `toml:"every" range:"above 0" about:"interval between bursts; can be a distribution"`
 	Over  sim.Distribution `toml:"over" about:"time over which each burst is spread; by default, it runs at full speed; can be a distribution"`
 
-	RateLimit      float64 `toml:"rate_limit" unit:"/s" range:"above 0" also:"throttle" about:"most keys per second that a burst sends, over all of its workers, such as \"50k/s\"; an alternative to over"`
+	RateLimit      float64 `toml:"rate_limit" unit:"/s" range:"above 0" also:"throttle" about:"limit over all clients, such as \"50k/s\"; with rate, further operations are refused; a burst is slowed to this many keys"`
 	KeysPerCommand int     `toml:"keys_per_command" range:"1 to 65535" about:"number of keys that a burst puts in each multi-key command, such as MSET, or in each script or transaction; 1 by default"`
 
 	BurstTag string `toml:"burst_tag" default-burst:"all" choices:"all, next, random" about:"values of %t that each burst uses: all (the default), the next in turn, or a random one, on which workloads agree"`
@@ -128,12 +128,15 @@ func (s *Spec) storedBytes(valueSize int64) int64 {
 	return max(s.StoredSize, int64(max(1, s.Elements))*valueSize)
 }
 
-// Scale returns a copy of s with its offered load multiplied by factor. It scales rates,
+// Scale returns a copy of s with its offered load multiplied by factor. It scales rates, their limit,
 // the number of workers, the burst size and the replay speed. The keys and the sequence of
 // operations do not change.
 func (s Spec) Scale(factor float64) Spec {
 	s.Rate *= factor
 	s.ReadRate *= factor
+	if s.IsThrottled() {
+		s.RateLimit *= factor
+	}
 	s.Steps = slices.Clone(s.Steps)
 	for i := range s.Steps {
 		s.Steps[i].Rate *= factor

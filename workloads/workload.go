@@ -75,6 +75,10 @@ type Load struct {
 	Queue     *queue.Group     // set if the load is a pool of consumers; ThinkTime is then their processing time
 	BusyShare float64          // share of those consumers that are processing a job at the start of the run
 	Err       func() error     // returns the error that ended the load early; nil if the load cannot fail
+
+	// Admit, if not nil, must be called with each time from Arrivals. It reports whether the rate limit lets that
+	// operation start.
+	Admit func(sim.Time) bool
 }
 
 // A Schedule supplies the start times of an open-loop load. Next returns them in order,
@@ -142,7 +146,9 @@ func (w *Workload) Loads(seed uint64, first int, base wire.Key) []Load {
 	if w.spec.Workers > 0 && w.spec.ConsumerProtocol() != nil {
 		return []Load{w.consumerLoad(o, queue.NoProducer)}
 	}
-	return w.spec.Kind.Info().loads(w, o)
+	loads := w.spec.Kind.Info().loads(w, o)
+	loads[0].Admit = newLimiter(&w.spec)
+	return loads
 }
 
 // MixOps returns an operation on the first key for each command of [Spec.Mix]. Its arguments are those of

@@ -8,7 +8,8 @@ import (
 // compared lists the metrics that "simulate compare" judges, with the most serious consequence first.
 var compared = []ID{
 	LostWrites, BufferLost, CounterRepeated, QueueDropped, PubSubLossRate, OutageLongest, MigrationFailed, ErrorsRate,
-	Throughput, StaleRate, P99, Cost, MemoryUtilizationMax, ConsumersUtilization, QueueWaitP99, NodeUtilizationMax,
+	RateLimited, Throughput, StaleRate, P99, Cost,
+	MemoryUtilizationMax, ConsumersUtilization, QueueWaitP99, NodeUtilizationMax,
 	ReplicaUtilizationMax, IOThreadsUtilization, CoresUtilizationMax, CPULimitUtilizationMax, ClientUtilization,
 	ProxyUtilizationMax, NICBaselineLoadMax, ConnectionsMax, ClientPoolWaits, HitRate, CacheHitRate, OriginUtilization,
 	P50, P999, PubSubP99, JobDuration, MigrationDuration, EvictedKeys, StoredKeys, BytesPerOp, ReplicationLagMax,

@@ -26,6 +26,14 @@ var (
 		Topic: AboutThroughput, Unit: PerSecond, CountsOperations: true, Span: Series, Selectors: byWorkload,
 		Description: "offered load: operations per second started by open-loop workloads and batch jobs",
 	})
+	RateLimited = define(Info{
+		Name: "rate_limited.rate", Label: "rate-limited share", IsDiluted: true,
+		Topic: AboutRateLimits, Unit: Share, Span: Series, Selectors: byWorkload,
+		Description: "share of open-loop operations that rate_limit refuses; they are not started, " +
+			"so no other metric counts them",
+		Compare:       Comparison{Resolution: 0.001},
+		OverStretches: Averaged,
+	})
 	Work = define(Info{
 		Name: "work", Label: "useful work per second",
 		Topic: AboutThroughput, Unit: PerSecond, Selectors: byWorkload, HigherIsBetter: true,

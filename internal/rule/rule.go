@@ -89,6 +89,7 @@ var (
 	ShortTimeout      = declare("short-timeout", resource.NetworkLatency)
 	SlotUnassigned    = declare("slot-unassigned", resource.Redundancy, resource.RecoveryTime)
 	SlowCommand       = declare("slow-command", resource.NodeCPU)
+	RateLimit         = declare("rate-limit")
 	SlowJob           = declare("slow-job", resource.JobTime)
 	SlowMigration     = declare("slow-migration", resource.Resharding)
 	SlowNetwork       = declare("slow-network", resource.NetworkLatency)

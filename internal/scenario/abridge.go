@@ -80,6 +80,11 @@ func (a *Abridgment) apply(s *Settings) {
 	if n := cmp.Or(a.ScaleDown, a.slowMotion); n > 0 {
 		*s = s.ScaleLoad(1 / n)
 		s.Node.SlowDown(n)
+		for i := range s.Workloads {
+			if w := &s.Workloads[i]; w.IsThrottled() {
+				w.RateLimit /= n
+			}
+		}
 	}
 	if n := a.ScaleDown; n > 0 {
 		s.divideProcessesAndBuffers(n)

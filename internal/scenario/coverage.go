@@ -56,7 +56,8 @@ func (s *Settings) MayOverloadOrigin(w *Workload) bool {
 	var rate float64
 	for i := range s.Workloads {
 		if reader := &s.Workloads[i]; reader == w || w.Overlaps(&reader.Spec) {
-			rate += float64(s.PeakRate(reader) * reader.ShareOf(wire.Command.GetsStrings) * reader.KeysPerOp())
+			sent := reader.Admitted(s.PeakRate(reader))
+			rate += float64(sent * reader.ShareOf(wire.Command.GetsStrings) * reader.KeysPerOp())
 		}
 	}
 	return rate*s.Origin.QueryTime.Mean().Seconds() > float64(s.Origin.Concurrency)

@@ -113,10 +113,11 @@ type callRate struct {
 
 // callsOf returns the commands that w runs on the keys of its range, including those in its script.
 func (s *Settings) callsOf(w user) (all []callRate) {
-	rate := s.PeakRate(w.Workload) * float64(w.BatchSize())
+	rate := s.PeakRate(w.Workload)
 	if rate > 0 {
 		rate *= s.MeanShareOfPeak(w.Workload)
 	}
+	rate = w.Admitted(rate) * float64(w.BatchSize())
 	for _, share := range w.NamedCommands() {
 		c, _ := w.Lookup(share.Command)
 		own := float64(rate * share.Share * w.usage.Share(c.Writes()))
@@ -335,7 +336,7 @@ func (s *Settings) addedBytes(group []user) float64 {
 // statesConstantRate reports whether w has one rate at all times, which does not come from a recording.
 func (s *Settings) statesConstantRate(w *Workload) bool {
 	isRecorded := w.Recording != nil || s.ApplicationOf(w.Name) != nil
-	varies := w.IsClosedLoop() || len(w.Steps) > 0 || w.Ramp != nil || w.InitialRate() != s.PeakRate(w)
+	varies := w.IsClosedLoop() || len(w.Steps) > 0 || w.Ramp != nil || w.InitialRate() != w.Admitted(s.PeakRate(w))
 	return !isRecorded && !varies
 }
 

@@ -32,7 +32,8 @@ func merge(base, changes *value) *value {
 	}
 	merged, named := newTable(), slices.Contains([]string{"workload", "event", "strategy"}, base.path)
 	for _, key := range below.keys {
-		if named || !superseded(key, above) {
+		isObsolete := superseded(key, above) || key == "rate_limit" && replacesPace(below, above)
+		if named || !isObsolete {
 			merged.set(key, below.values[key])
 		}
 	}
@@ -115,6 +116,13 @@ func superseded(key string, changes *table) bool {
 	return supersededByKeys(key, changes.values["keys"]) || dependsOnTags && changes.values["tags"] != nil ||
 		kind.IsValid() && !kind.Accepts(key) ||
 		action.Do != "" && !acceptsSetting(action, key)
+}
+
+// replacesPace reports whether changes turn a workload with a rate, workers or bursts into another of the three, for
+// which its rate limit would mean something else.
+func replacesPace(base, changes *table) bool {
+	isGone := func(key string) bool { return base.values[key] != nil && superseded(key, changes) }
+	return isGone("rate") || isGone("every")
 }
 
 // supersededByKeys reports whether a new value for keys makes the setting key

@@ -16,7 +16,7 @@ import (
 func (w *Workload) Broadcasts() bool { return slices.Contains(w.Sent(), wire.PUBLISH) }
 
 // PeakRate returns the highest rate of w in ops/s. For bursts and recordings, it returns the
-// mean, and for a closed loop an upper bound.
+// mean, and for a closed loop an upper bound. It includes the operations that a rate limit refuses.
 func (s *Settings) PeakRate(w *Workload) float64 {
 	switch {
 	case w.IsClosedLoop():

@@ -88,7 +88,7 @@ func (s *Settings) OverwriteRate(w *Workload) (rate float64) {
 			share = 1
 		}
 		if share > 0 && !writer.Kind.Info().Periodic && w.Overlaps(&writer.Spec) {
-			rate += float64(share * s.PeakRate(writer))
+			rate += float64(share * writer.Admitted(s.PeakRate(writer)))
 		}
 	}
 	return rate

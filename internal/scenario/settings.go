@@ -238,12 +238,17 @@ func (c *Cluster) Topology() client.Topology {
 }
 
 // ScaleLoad returns a copy of s with each workload's offered load multiplied by
-// factor.
+// factor. The limit of a throttled workload stays, because it is part of the system.
 func (s Settings) ScaleLoad(factor float64) Settings {
 	s.loadFactor = s.LoadFactor() * factor
 	s.Workloads = slices.Clone(s.Workloads)
 	for i := range s.Workloads {
-		s.Workloads[i].Spec = s.Workloads[i].Spec.Scale(factor)
+		w := &s.Workloads[i]
+		scaled := w.Scale(factor)
+		if w.IsThrottled() {
+			scaled.RateLimit = w.RateLimit
+		}
+		w.Spec = scaled
 	}
 	return s
 }

@@ -223,7 +223,7 @@ func (b *binder) checkValues(t *value, w *Workload) {
 // Settings that apply only to an open-loop workload (with rate) or only to a
 // closed-loop one (with workers).
 var (
-	openLoopKeys   = []string{"arrivals", "clump", "steps", "ramp", "on_off"}
+	openLoopKeys   = []string{"rate_limit", "arrivals", "clump", "steps", "ramp", "on_off"}
 	closedLoopKeys = []string{"think_time", "pipeline"}
 )
 

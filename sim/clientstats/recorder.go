@@ -27,6 +27,7 @@ type Recorder struct {
 
 	// Time series for the whole span, indexed by interval.
 	Starts       []uint64       // operations started
+	RateLimited  []uint64       // operations that a rate limit kept from starting
 	Series       []Window       // successful operations, by start time
 	Failures     []Failures     // failed operations, by start time
 	Ends         []Ends         // operations, by end time
@@ -114,6 +115,7 @@ func NewRecorder(s Span) *Recorder {
 	r := NewBeginRecorder(s)
 	intervals := r.Intervals()
 	r.Latency = NewHistogram()
+	r.RateLimited = make([]uint64, intervals)
 	r.Series = make([]Window, intervals)
 	r.Ends = make([]Ends, intervals)
 	r.Failures, r.Redirections = make([]Failures, intervals), make([]Redirections, intervals)
@@ -147,6 +149,10 @@ func (r *Recorder) Begin(at sim.Time) {
 		c.Started++
 	}
 }
+
+// RecordRateLimited takes the place of Begin and End for an operation that a rate limit refuses. The time must be
+// within the span.
+func (r *Recorder) RecordRateLimited(at sim.Time) { r.RateLimited[r.starts.Index(at)]++ }
 
 // An Outcome holds the status and timing of a finished operation.
 type Outcome struct {

@@ -115,7 +115,7 @@ func (p *Plan) add(s *scenario.Settings, all []*loadgen.Workload, runs int) {
 	for _, w := range all {
 		rate += w.Settings.ReadRate
 		if w.Settings.Workers == 0 {
-			rate += s.PeakRate(w.Settings)
+			rate += w.Settings.Admitted(s.PeakRate(w.Settings))
 		}
 		workers += w.Settings.Workers
 		for _, c := range w.Sent {

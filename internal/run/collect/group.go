@@ -148,6 +148,18 @@ func (g *group) started(from, to sim.Time) (n uint64) {
 	return n
 }
 
+// rateLimited returns the share of the open-loop operations due in [from, to) that a rate limit refused.
+func (g *group) rateLimited(from, to sim.Time) float64 {
+	var refused, started uint64
+	for r, i := range g.intervals(from, to) {
+		if !r.ClosedLoop {
+			refused += r.RateLimited[i]
+			started += r.Starts[i]
+		}
+	}
+	return ratio(float64(refused), float64(refused+started))
+}
+
 // inFlight returns the number of operations in flight at the start of each interval of span, followed by the number
 // at its end.
 func (g *group) inFlight(span *clientstats.Span) []int64 {

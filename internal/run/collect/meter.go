@@ -95,6 +95,7 @@ func (m meter) fillWorkload(w *result.Workload) {
 	w.StaleRate = m.orZero(metric.StaleRate)
 	w.StaleAge = m.orZero(metric.StaleAge)
 	w.Refused = m.orZero(metric.RefusedRate)
+	w.RateLimited = m.orZero(metric.RateLimited)
 	w.Errors.Rate = m.orZero(metric.ErrorsRate)
 }
 

@@ -52,6 +52,10 @@ var evaluations = map[metric.ID]evaluation{
 		},
 		windowValue: func(q *query) float64 { return perSecond(q.ops.started(q.from, q.to), q.from, q.to) },
 	},
+	metric.RateLimited: {
+		value:       func(q *query) float64 { return q.ops.rateLimited(q.cl.Span.From, q.cl.Span.To) },
+		windowValue: func(q *query) float64 { return q.ops.rateLimited(q.from, q.to) },
+	},
 	metric.Work:        {value: usefulWork},
 	metric.MeanLatency: latencyMetric(meanLatency, (*clientstats.Window).Mean),
 	metric.P50:         quantileMetric(metric.P50.Info().Quantile),

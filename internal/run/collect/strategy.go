@@ -112,7 +112,12 @@ func (r *Run) Peak(w result.Window) *result.Peak {
 	for i, workload := range r.clients.workloads {
 		if r.clients.groups[i].job == nil {
 			selector := map[string]string{"workload": workload.Spec.Name}
-			peak.Offered += r.Value(result.Quantity{Metric: metric.OfferedLoad, Selector: selector, Window: w})
+			own := result.Workload{
+				Offered:     r.Value(result.Quantity{Metric: metric.OfferedLoad, Selector: selector, Window: w}),
+				RateLimited: r.Value(result.Quantity{Metric: metric.RateLimited, Selector: selector, Window: w}),
+			}
+			peak.Offered += own.Offered
+			peak.Refusals += own.Refusals()
 		}
 	}
 	bucket := r.cl.Span.Bucket

@@ -173,6 +173,7 @@ var topicStrains = map[metric.Topic][]resource.Kind{
 	metric.AboutMemory:     {resource.Memory},
 	metric.AboutContainer:  {resource.Memory},
 	metric.AboutBuffers:    {resource.OutputBuffers},
+	metric.AboutRateLimits: nil,
 	metric.AboutJobs:       {resource.JobTime},
 	metric.AboutQueues:     {resource.Consumers},
 }

@@ -118,7 +118,7 @@ func pilotSettings(s *scenario.Settings) scenario.Settings {
 			w.Over, w.RateLimit = w.Every, 0
 			w.BurstTag = "" // Every tag gets its turn.
 		}
-		rate += float64((pilot.PeakRate(w) + w.ReadRate) * w.KeysPerOp())
+		rate += float64((w.Admitted(pilot.PeakRate(w)) + w.ReadRate) * w.KeysPerOp())
 	}
 	operations := float64(max(minOperations, operationsPerPrimary*s.Cluster.Primaries))
 	seconds := min(operations/rate, maxDuration.Seconds())

@@ -602,6 +602,7 @@ func newDemand(l workloads.Load, w scenario.Workload, c *client.Config) client.W
 		Number:    l.Number,
 		Source:    l.Source,
 		Arrivals:  l.Arrivals,
+		Admit:     l.Admit,
 		Clump:     w.Clump,
 		Err:       l.Err,
 		Workers:   l.Workers,
@@ -657,6 +658,9 @@ func (p *runSpec) comparedValues(m *collect.Run, all []result.Workload) map[resu
 			continue
 		}
 		if c.Topic == metric.AboutOrigin && !p.strategy.Settings.MayLoadFromOrigin() {
+			continue
+		}
+		if c.Metric == metric.RateLimited && !p.strategy.Settings.Workload(c.Key().Workload).IsThrottled() {
 			continue
 		}
 		if v := m.Value(c); text.Finite(v) && scenario.MissingSetting(c.Topic, &p.strategy.Settings) == "" {

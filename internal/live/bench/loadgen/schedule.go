@@ -53,7 +53,7 @@ func (w *Workload) operation(load *workloads.Load, n int) *Operation {
 }
 
 // Operations returns the operations that are due in a run of the given length, in order of time.
-// It omits those that [Workers] send.
+// It omits those that [Workers] send, and those that a rate limit refuses.
 func Operations(all []*Workload, seed uint64, length time.Duration) iter.Seq[*Operation] {
 	type cursor struct {
 		workload *Workload
@@ -76,7 +76,8 @@ func Operations(all []*Workload, seed uint64, length time.Duration) iter.Seq[*Op
 			op.Due = time.Duration(due[i])
 			c.number++
 			due[i] = c.load.Arrivals.Next()
-			if !yield(op) {
+			isAdmitted := c.load.Admit == nil || c.load.Admit(sim.Time(op.Due))
+			if isAdmitted && !yield(op) {
 				return
 			}
 		}
@@ -111,7 +112,7 @@ func (t *timer) sleepUntil(ctx context.Context, start time.Time, due time.Durati
 	return nil
 }
 
-// Count returns the number of operations that are due in [from, to), which excludes closed loops.
+// Count returns the number of operations that are due in [from, to), which excludes closed loops and refusals.
 // It stops counting if ctx is done.
 func Count(ctx context.Context, all []*Workload, seed uint64, from, to time.Duration) (n int) {
 	for _, load := range loads(all, seed) {
@@ -123,6 +124,9 @@ func Count(ctx context.Context, all []*Workload, seed uint64, from, to time.Dura
 			continue
 		}
 		for due := schedule.Next(); due < sim.Time(to) && ctx.Err() == nil; due = schedule.Next() {
+			if load.Admit != nil && !load.Admit(due) {
+				continue
+			}
 			if due >= sim.Time(from) {
 				n++
 			}

@@ -188,3 +188,11 @@ workload.y = { kind = "keys", keys = ["k:1", "k:3", "z"], rate = "1/s", value_si
 		t.Errorf("got %d keys from %q, want 5 from %q", keys, got, want)
 	}
 }
+
+func TestRefusedOperationsAreNotSent(t *testing.T) {
+	all := build(t, `kind = "keys", keys = "k", rate = "1k/s", rate_limit = "100/s"`)
+	sent, counted := len(slices.Collect(Operations(all, 1, time.Second))), Count(t.Context(), all, 1, 0, time.Second)
+	if sent < 98 || sent > 100 || counted != sent {
+		t.Errorf("sent %d operations and counted %d, want 100", sent, counted)
+	}
+}
