@@ -24,10 +24,18 @@ func ChooseCapacity(c *result.Capacity) {
 	}
 	isBaseline := func(s result.StrategyCapacity) bool { return s.IsBaseline }
 	baseline := c.Strategies[max(0, slices.IndexFunc(c.Strategies, isBaseline))] // One part of a job may lack it.
+	// As in a run, a throttle comes behind the strategies that handle all of the scenario's load.
+	canDoAllWork := slices.ContainsFunc(all, func(s result.StrategyCapacity) bool {
+		return s.Throttles == nil && (s.Factor[0] >= 1 || s.RequiredValue > 0)
+	})
 	keyOf := func(s result.StrategyCapacity) key {
 		shortfall := math.Floor(10 * (1 - float64(s.Factor[0])/highestLoad)) // in steps of 10%
-		outcome := key{holds(result.ByWork, !isLastResort(s.Caveats)), {result.ByCapacity, []float64{shortfall}},
-			doubtTerm(true, s.Doubts)}
+		outcome := key{
+			holds(result.ByWork, !isLastResort(s.Caveats)),
+			holds(result.ByRefusals, s.Throttles == nil || !canDoAllWork),
+			{result.ByCapacity, []float64{shortfall}},
+			doubtTerm(true, s.Doubts),
+		}
 		return slices.Concat(outcome, priceOf(s.Footprint, baseline.Footprint, s.Caveats).key())
 	}
 	slices.SortFunc(all, func(x, y result.StrategyCapacity) int {

@@ -19,6 +19,8 @@ func (b *Baseline) Improves(s, other *result.Strategy) bool {
 	switch {
 	case s.SLO.IsMet() != other.SLO.IsMet():
 		return s.SLO.IsMet()
+	case s.SLO.IsMet() && s.RefusesMore() && !other.RefusesMore():
+		return false
 	case s.SLO.IsMet() && other.LacksHeadroom() && !s.LacksHeadroom() && utilization(other, s) == result.IsBetter:
 		return true
 	case !s.SLO.IsMet() && other.SLO.Distance <= 1: // There is no miss to measure it by.

@@ -108,8 +108,10 @@ func (b *Baseline) key(s *result.Strategy) key {
 		holds(result.ByDuration, !s.SLO.CannotTell(result.TimeRoot)),
 		holds(result.ByVerdict, s.SLO.IsMet()),
 		{result.ByMiss, miss(s)},
+		holds(result.ByRefusals, s.Throttles() == nil),
 		doubtTerm(s.SLO.IsMet(), s.SLO.Doubts),
 		holds(result.ByHeadroom, !s.SLO.IsMet() || !s.LacksHeadroom()),
+		refusalTerm(s),
 	}
 	return slices.Concat(outcome, b.Price(s).key(), key{{result.ByMargin, b.margin(s)}, latencyTerm(s)})
 }
@@ -118,6 +120,15 @@ func (b *Baseline) key(s *result.Strategy) key {
 func doubtTerm(passes bool, doubts result.Doubts) term {
 	doubts = doubts.Where(func(d result.Doubt) bool { return passes && !d.IsDeferred })
 	return term{result.ByDoubt, []float64{float64(len(doubts.With(result.Marks)))}}
+}
+
+// refusalTerm prefers the strategy whose rate limits refuse less, in steps of 5% of a workload.
+func refusalTerm(s *result.Strategy) term {
+	refused := 0.0
+	for _, t := range s.Throttles() {
+		refused += t.Value
+	}
+	return term{result.ByRefusals, []float64{math.Round(20 * refused)}}
 }
 
 // latencyTerm breaks a tie in margin by P99 latency, rounded down to a power of 4 so that noise rarely decides.
@@ -170,12 +181,13 @@ func costTerm(winner, runnerUp, baseline result.Footprint) result.Term {
 
 // IsSolution reports whether an assessed strategy leaves nothing to improve but its price and its margin.
 func IsSolution(s *result.Strategy) bool {
-	return s.Improves && doesTheWork(s) && s.SLO.IsMet() && !s.LacksHeadroom()
+	return s.Improves && doesTheWork(s) && !s.RefusesMore() && s.SLO.IsMet() && !s.LacksHeadroom()
 }
 
-// doesTheWork reports whether s does all that was asked for, and is no last resort.
+// doesTheWork reports whether s does all that was asked for, and is no last resort. Rate limits have their own
+// terms, after the verdict, because refusing work is what they are for.
 func doesTheWork(s *result.Strategy) bool {
-	leavesOut := func(t result.TradeOff) bool { return t.SkipsWork() && !t.IsCondition() }
+	leavesOut := func(t result.TradeOff) bool { return t.SkipsWork() && !t.IsCondition() && !t.RefusesMore() }
 	return !slices.ContainsFunc(s.TradeOffs, leavesOut) && !isLastResort(s.Caveats)
 }
 
@@ -274,7 +286,7 @@ func (b *Baseline) OwnPrice() Price { return b.Price(b.strategy) }
 // IsFree reports whether an assessed strategy costs no more than the baseline, and has no catch.
 func (b *Baseline) IsFree(s *result.Strategy) bool {
 	p := b.Price(s)
-	return !p.RisksData && !p.HasCatch && p.Cost <= b.OwnPrice().Cost
+	return !p.RisksData && !p.HasCatch && p.Cost <= b.OwnPrice().Cost && !s.RefusesMore()
 }
 
 // priceOf returns the price of a strategy with the footprint is, if that of the baseline is was.

@@ -20,7 +20,7 @@ type comparison struct{ s, ref *result.Strategy }
 // the baseline. Side effects such as stale reads are listed even if the baseline has them too.
 func (c comparison) tradeOffs() []result.TradeOff {
 	s, ref := c.s, c.ref
-	all := slices.Concat(c.skippedWork(), failedWork(s))
+	all := slices.Concat(c.skippedWork(), c.throttles(), failedWork(s))
 	add := func(kind result.TradeOffKind, value float64) {
 		if value > 0 || value < 0 && kind == result.Machines {
 			all = append(all, result.TradeOff{Kind: kind, Value: value})

@@ -34,6 +34,7 @@ func (c comparison) skippedWork() (all []result.TradeOff) {
 			continue
 		}
 		done := demand(w) / demand(was)
+		done *= (1 - was.RateLimited) / (1 - w.RateLimited) // Refusals are a trade-off of their own.
 		if isCutShort(c.s, w.Name) {
 			done *= (1 - w.Errors.Rate) / (1 - was.Errors.Rate)
 		}
@@ -51,6 +52,17 @@ func (c comparison) skippedWork() (all []result.TradeOff) {
 				}
 			}
 			all = append(all, t)
+		}
+	}
+	return all
+}
+
+// throttles returns what the rate limits of the strategy refuse, along with what those of the baseline do.
+func (c comparison) throttles() []result.TradeOff {
+	all := c.s.Throttles()
+	for i, t := range all {
+		if was := c.ref.Workload(t.Subject); was != nil {
+			all[i].Baseline = was.RateLimited
 		}
 	}
 	return all
@@ -100,7 +112,9 @@ func (c comparison) changesWorkload(name string, settings ...patch.Path) bool {
 }
 
 // isActive reports whether w has any operations.
-func isActive(w *result.Workload) bool { return w.Offered+w.Throughput+w.Errors.Rate+w.Work > 0 }
+func isActive(w *result.Workload) bool {
+	return w.Offered+w.Throughput+w.Errors.Rate+w.Work+w.RateLimited > 0
+}
 
 // isCutShort reports whether the named job of s is within a limit on its time only without its failed operations.
 func isCutShort(s *result.Strategy, job string) bool {
