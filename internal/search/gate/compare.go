@@ -152,7 +152,7 @@ func (k *comparer) compareSystems(s *result.StrategyChanges, own *result.Strateg
 	}
 	systems := *k
 	systems.Paired = k.Paired || r.outcome != nil // A retest has the later seeds.
-	s.Offered = [2]float64{s.Before.Offered, s.After.Offered}
+	s.Offered = [2]float64{s.Before.Demand(), s.After.Demand()}
 	s.NewFindings = systems.newFindings(s.Before, s.After)
 	s.ResolvedFindings = systems.findingsWithout(s.Before.Diagnostics, s.Before, s.After)
 	s.Metrics = systems.metrics(s.Before, s.After)
@@ -163,7 +163,11 @@ func (k *comparer) compareSystems(s *result.StrategyChanges, own *result.Strateg
 // metrics compares the metrics that either outcome has.
 func (k *comparer) metrics(old, cur *result.Strategy) (all []result.MetricChange) {
 	for _, q := range result.ComparedQuantities(cur.Workloads) {
-		m := k.metric(q, old.Runs, cur.Runs)
+		before, after := old.Runs, cur.Runs
+		if q.Metric == metric.RateLimited {
+			before, after = orZero(q.Key(), before, after), orZero(q.Key(), after, before)
+		}
+		m := k.metric(q, before, after)
 		m.Timing = [2]result.Timing{old.TimingOf(q), cur.TimingOf(q)}
 		if q.Topic == metric.AboutThroughput && m.Verdict != result.IsUnclear && followsLoad(old, cur) {
 			m.Verdict, m.WithinTolerance = result.FollowsOfferedLoad, true
@@ -173,6 +177,18 @@ func (k *comparer) metrics(old, cur *result.Strategy) (all []result.MetricChange
 		}
 	}
 	return all
+}
+
+// orZero returns runs with 0 for a metric that only the others have, such as the refusals of a new rate limit.
+func orZero(key result.MetricKey, runs, others []result.SeedMetrics) []result.SeedMetrics {
+	hasIt := func(run result.SeedMetrics) bool {
+		_, ok := run.Values[key]
+		return ok
+	}
+	if slices.ContainsFunc(runs, hasIt) || !slices.ContainsFunc(others, hasIt) {
+		return runs
+	}
+	return slices.Repeat([]result.SeedMetrics{{Values: map[result.MetricKey]float64{key: 0}}}, len(runs))
 }
 
 // followsLoad reports whether throughput changed only because the offered load did, and

@@ -42,6 +42,7 @@ var harms = map[string]struct{ setup, change string }{
 	"outage.longest":            {withKill, `cluster.node_timeout=1500ms`},
 	"migration.failed":          {withMove, `event.k.at=61ms event.k.do=kill event.k.node=primary~1`},
 	"errors.rate":               {``, `client.timeout=150us`},
+	"rate_limited.rate":         {``, `workload.w.rate_limit=100/s`},
 	"throughput":                {``, `node.costs.command=5ms`},
 	"stale.rate":                {`cluster.replicas=1 client.read_from=replica`, `node.replication_lag=200ms`},
 	"p99":                       {slowerCPU, `node.costs.speed=0.01`},

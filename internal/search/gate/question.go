@@ -123,7 +123,9 @@ func otherPeriod(was, is result.Question, asked result.Asked) (all []result.Chan
 // looksEasier reports whether callers ask for less or fare better, by more than the tolerance. A share of a resource
 // does not count, because an outage leaves resources idle.
 func looksEasier(m result.MetricChange) bool {
-	felt := []metric.Topic{metric.AboutOutage, metric.AboutErrors, metric.AboutDataLoss, metric.AboutLatency}
+	felt := []metric.Topic{
+		metric.AboutOutage, metric.AboutErrors, metric.AboutRateLimits, metric.AboutDataLoss, metric.AboutLatency,
+	}
 	allowance := math.Abs(float64(m.Limit) - m.Before.Mean)
 	isEasier := m.Verdict == result.FollowsOfferedLoad || m.Verdict == result.IsBetter && slices.Contains(felt, m.Topic)
 	return isEasier && m.Before.Mean-m.After.Mean > allowance
