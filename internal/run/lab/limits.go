@@ -3,6 +3,7 @@ package lab
 import (
 	"cmp"
 	"fmt"
+	"slices"
 
 	"hotslot/internal/metric"
 	"hotslot/internal/scenario"
@@ -29,13 +30,33 @@ func consumerLimits(s *scenario.Settings) (limits []threshold.Threshold) {
 	return limits
 }
 
+// LimitingRefusals returns t with default limits that keep it from passing at a higher load merely by refusing that
+// load. A workload that already exceeds its rate limit is held there on purpose, so it is exempt as long as another
+// can grow. A limit that the scenario states replaces the default.
+func (t Trial) LimitingRefusals() Trial {
+	const most = 0.01
+	s, stated := t.Settings(), t.Limits
+	canGrow := func(w scenario.Workload) bool { return w.Admitted(s.PeakRate(&w)) == s.PeakRate(&w) }
+	for _, w := range s.Workloads {
+		isExempt := !canGrow(w) && slices.ContainsFunc(s.Workloads, canGrow)
+		isStated := slices.ContainsFunc(stated, func(l threshold.Threshold) bool {
+			q := l.Quantity
+			return q.Metric == metric.RateLimited && cmp.Or(q.Selector["workload"], w.Name) == w.Name
+		})
+		if w.IsThrottled() && !isExempt && !isStated {
+			t.Limits = append(slices.Clip(t.Limits), AtMost(metric.RateLimited, most).ForWorkload(w.Name))
+		}
+	}
+	return t
+}
+
 // ConsumerLoad returns the work that the consumers of w are offered at its highest rate, as a multiple of
 // what they can do. It is 0 unless w has consumers that share its jobs.
 func ConsumerLoad(s *scenario.Settings, w *scenario.Workload) float64 {
 	if !w.Kind.Info().HasConsumers || w.Consumers == 0 || w.FansOut() {
 		return 0
 	}
-	return s.PeakRate(w) * w.ProcessingTime.Mean().Seconds() / float64(w.Consumers)
+	return w.Admitted(s.PeakRate(w)) * w.ProcessingTime.Mean().Seconds() / float64(w.Consumers)
 }
 
 func isAtPeak(l threshold.Threshold) bool { return l.AtPeak }

@@ -121,6 +121,7 @@ func conclude(target result.Target, estimate, b Boundary, err error) *result.Str
 		c.Factor[0], c.Rate[0] = result.Number(normal.Load), result.Number(normal.Throughput)
 		c.RequiredValue, c.Footprint = p.Value, normal.Strategy.Footprint()
 		c.Runs = p.named("at max")
+		c.Throttles = normal.Strategy.Throttles()
 		c.Doubts = p.Doubts().Without(result.EstimatedIO) // The search tests that estimate itself.
 		c.CPU, c.Memory = normal.CPU, normal.Memory
 		c.Failure = p.Checks[len(p.Checks)-1].Failure

@@ -79,6 +79,9 @@ func (s *Searcher) asWritten(q Query) (lab.Trial, error) {
 		return t, err
 	}
 	t = t.WithoutLimits(q.ignores)
+	if q.variesLoad || q.Load > 1 {
+		t = t.LimitingRefusals()
+	}
 	if q.isProbe {
 		t = t.WithFirstSeed()
 	}

@@ -379,6 +379,7 @@ func (r *reviewer) convert(c *cell, name string) *result.Cell {
 		Demand:        c.Demand,
 		Use:           c.meaningfulUse().byName(),
 		RejectsWrites: c.rejectsWrites(),
+		Throttles:     run.Strategy.Throttles(),
 		Checks:        c.checks.Named(name),
 	}
 	out.Name = out.Checks[0].Run.Name
