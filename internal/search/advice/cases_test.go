@@ -19,6 +19,9 @@ const (
 // mitigation only seems to work. Their file field holds the text of the scenario.
 var smallCases = map[string]adviceCase{
 	"counter": {works: "sharded-counter buffered-counter", never: "more-primaries", file: hotCounter},
+	"noisy tenant": {isQuick: true, works: "remove-hash-tag throttle-workload", file: slowNodes + light +
+		`slo = ["p99{workload: w} < 5ms"]
+workload.noisy = { kind = "keys", keys = "{noisy}:%d", count = 100, rate = "12k/s" }`},
 	"job with many workers": {works: "fewer-workers smaller-batches spread-burst", file: slowNodes + light +
 		`slo = ["p99{workload: w} < 8ms"]
 workload.job = { kind = "burst", keys = "j:%d", count = 9000, size = 9000, from = "210ms", every = "24h",

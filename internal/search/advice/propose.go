@@ -30,6 +30,7 @@ type mitigation struct {
 	isQuestion    bool // it changes what the application does, so a capacity review cannot count on it
 	risksData     bool // its caveat is about losing data
 	isVariation   bool // it is not in the table, but stands for a [variation]
+	standsAlone   bool // it is never combined, because a larger amount of it can take the place of any other
 	asksForLess   bool // it leaves out only the work that its caveat calls unnecessary
 
 	when     string // preconditions, which apply checks

@@ -153,7 +153,8 @@ func (s *search) additionsTo(base *Candidate, changes [][]Proposal) (all []*Cand
 	isUnusable := func(p Proposal) bool {
 		// Two mitigations that overwrite each other's main setting are alternatives.
 		undoes := slices.ContainsFunc(base.Proposals, func(old Proposal) bool {
-			return p.Settings.Touches(old.main()) || old.Settings.Touches(p.main())
+			return p.Settings.Touches(old.main()) || old.Settings.Touches(p.main()) ||
+				p.mitigation.standsAlone || old.mitigation.standsAlone
 		})
 		return undoes || p.isDisallowed() || !s.Allows(p)
 	}
@@ -275,7 +276,8 @@ func (s *search) try(candidates ...*Candidate) error {
 		// overloaded until the amount is enough.
 		isEnough := c.Result.Improves && c.Result.SLO.IsMet() && !c.Result.LacksHeadroom()
 		isWorthwhile := c.isPromising() || !c.isGeneric() && !c.last().mitigation.isVariation
-		if next := c.stronger(); next != nil && !isEnough && isWorthwhile && s.couldLead(c) {
+		couldBeOffered := s.couldLead(c) || c.Result.RefusesMore()
+		if next := c.stronger(); next != nil && !isEnough && isWorthwhile && couldBeOffered {
 			stronger = append(stronger, next)
 		}
 	}

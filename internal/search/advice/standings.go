@@ -65,13 +65,24 @@ func (s *standings) ranked() (listed []*Candidate) {
 	return listed
 }
 
-// leaders returns the candidates to recommend: the first, and an alternative if that has a drawback. The alternative is
-// the best one with the least drawback or, if every solution has a catch, the best one with other catches.
+// leaders returns the candidates to recommend: those of [firstChoices], and the best throttle that meets the SLO. A
+// throttle never beats a solution, but only the user knows whether the refused work matters.
 func (s *standings) leaders() []*Candidate {
 	all := slices.DeleteFunc(s.ranked(), func(c *Candidate) bool { return !c.Result.Improves })
 	if len(all) == 0 {
 		return nil
 	}
+	leaders := firstChoices(all)
+	i := slices.IndexFunc(all, func(c *Candidate) bool { return c.Result.RefusesMore() && c.Result.SLO.IsMet() })
+	if i >= 0 && !slices.Contains(leaders, all[i]) {
+		return append(slices.Clip(leaders), all[i])
+	}
+	return leaders
+}
+
+// firstChoices returns the first of the ranked candidates, and an alternative if that has a drawback. The alternative
+// is the best one with the least drawback or, if every solution has a catch, the best one with other catches.
+func firstChoices(all []*Candidate) []*Candidate {
 	safest := slices.MinFunc(all, func(a, b *Candidate) int { return cmp.Compare(a.drawback(), b.drawback()) })
 	if safest != all[0] {
 		return []*Candidate{all[0], safest}

@@ -247,6 +247,15 @@ var commandMitigations = []mitigation{{
 		}).describe("throttle the job")
 	},
 }, {
+	name:        "throttle-workload",
+	relieves:    resources{resource.NodeCPU, resource.Cores, resource.Link, resource.Pool, resource.ClientCPU},
+	when:        "a workload with a `rate` harms another, and no missed limit names it",
+	change:      "give the workload a rate limit, and refuse its further requests",
+	caveat:      "only if its callers can handle a refusal",
+	apply:       (*problem).throttle,
+	isQuestion:  true,
+	standsAlone: true,
+}, {
 	name:     "higher-rate-limit",
 	relieves: resources{resource.JobTime},
 	when:     "a job is paced so slowly that it cannot finish in time",
