@@ -169,7 +169,7 @@ func recommendationLines(a *result.Advice) (lines []doc.Line) {
 		if isDrastic(a, m) {
 			lines = append(lines, line("", fmt.Sprintf("Without that catch, it takes %s (%s).",
 				text.Plural(s.Cost.Machines-base.Cost.Machines, "more machine"), m.Name)))
-			break
+			continue
 		}
 		action := line("TRY", describeMitigation(m))
 		if i > 0 {

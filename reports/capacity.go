@@ -164,7 +164,7 @@ func capacitySections(c *result.Capacity) []doc.Block {
 	s.Lines = append(s.Lines, reservedHeadroom(c)...)
 	var leftOut, catches, doubts messageGroups
 	for _, strategy := range c.Strategies {
-		all := catchesOf(&result.Strategy{OtherQuestion: strategy.OtherQuestion, Caveats: strategy.Caveats})
+		all := capacityCatches(&strategy)
 		isInAnswer := strategy.Name == c.Winner && c.Vary == ""
 		if all != nil && !isInAnswer {
 			catches.add(strategy.Name, strings.Join(all, "; "))
@@ -373,6 +373,11 @@ func describeHeadroom(t *result.Target) string {
 	return "at most " + text.List(limited) + "; none is reserved for " + text.List(others)
 }
 
+// capacityCatches is like [catchesOf] for the answer of a search.
+func capacityCatches(s *result.StrategyCapacity) []string {
+	return catchesOf(&result.Strategy{OtherQuestion: s.OtherQuestion, TradeOffs: s.Throttles, Caveats: s.Caveats})
+}
+
 // loadAnswer names the winner and its maximum load, and explains the strategies that have none. It returns "" if
 // no search has finished.
 func loadAnswer(c *result.Capacity) string {
@@ -383,7 +388,7 @@ func loadAnswer(c *result.Capacity) string {
 			bound = "at least"
 		}
 		winner = withCaveats(fmt.Sprintf("%s handles %s %s, which is %gx the current load",
-			best.Name, bound, text.Rate.Number(float64(best.Rate[0])), best.Factor[0]), best.Caveats.Catches()) + "."
+			best.Name, bound, text.Rate.Number(float64(best.Rate[0])), best.Factor[0]), capacityCatches(best)) + "."
 	}
 	msg := []string{winner}
 	unmet := groupUnmet(c, func(s *result.StrategyCapacity) string { return DescribeObjective(s.Limit.SLO) })

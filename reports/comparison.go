@@ -173,7 +173,7 @@ func Compare(r *result.Result, g Goal) Comparison {
 		isOpenEnded := v.Rising || v.AtLeast
 		row := ComparisonRow{s.Name, ShownVerdict(s), v.Value, v.Text, isOpenEnded, v.Limit, VerdictNote(s, q)}
 		if showsLoad && !s.IsClosedLoop() && s.Peak == nil { // The mean load is no measure for the peak.
-			row.Reference = s.Offered
+			row.Reference = s.Demand()
 		}
 		c.Rows = append(c.Rows, row)
 	}
@@ -203,6 +203,8 @@ func VerdictNote(s *result.Strategy, q result.Quantity) string {
 		return "fails a retest"
 	case s.SLO.IsMet() && len(s.OtherQuestion) > 0:
 		return "meets SLO " + nameOtherQuestion(s.OtherQuestion[0])
+	case s.SLO.IsMet() && s.Throttles() != nil:
+		return "meets SLO, " + ListTradeOffs(s.Throttles())
 	case s.SLO.IsMet() && slices.ContainsFunc(s.TradeOffs, doesLess):
 		return "meets SLO with less work"
 	case s.SLO.IsInDoubt():
@@ -213,6 +215,8 @@ func VerdictNote(s *result.Strategy, q result.Quantity) string {
 		return "meets SLO"
 	case s.SLO.Verdict != result.Fail:
 		return "inconclusive"
+	case describeLoneOverload(s) != "":
+		return "misses: " + describeLoneOverload(s)
 	case s.Overloaded && !s.Errors.MostlyFails():
 		return "misses: overloaded"
 	case missesErrors && !isShown, s.Errors.MostlyFails():

@@ -25,7 +25,7 @@ func conclude(r *result.Result) (choice, price string) {
 	case base.SLO.Doubts.Has(result.InventedInput):
 		return DescribeInvented(&r.Scenario.Evidence), ""
 	case lead == nil && (len(r.Strategies) == 1 || base.SLO.IsMet()):
-		return base.Name + " " + describeOutcome(base) + ".", ""
+		return base.Name + " " + describeOutcome(base) + ".", describeRefusals(base)
 	case lead == nil:
 		return noneMeets(r) + ".", ""
 	}
@@ -36,12 +36,24 @@ func conclude(r *result.Result) (choice, price string) {
 	case !lead.SLO.IsMet():
 		gain = noneMeets(r) + ". " + gain
 	}
+	if lead.SLO.Verdict == result.Fail { // It is not recommended, and the table has its trade-offs.
+		return gain + ".", ""
+	}
 	return gain + ".", describePrice(lead, base)
+}
+
+// describeRefusals returns a sentence, with a leading space, if s meets the SLO while its rate limits refuse work.
+func describeRefusals(s *result.Strategy) string {
+	if !s.SLO.IsMet() || s.Throttles() == nil {
+		return ""
+	}
+	return " The price: " + ListTradeOffs(s.Throttles()) + "."
 }
 
 // shortfalls says why a strategy comes second, for each term of the order that leaves it a real choice.
 var shortfalls = map[result.Term]string{
 	result.ByCapacity: "handles less load",
+	result.ByRefusals: "refuses more requests",
 	result.ByDoubt:    "is in doubt",
 	result.ByHeadroom: "has almost no headroom",
 	result.ByDataRisk: "can lose or duplicate data",

@@ -75,7 +75,7 @@ func DescribeLoad(r *result.Result) string {
 		if s.Seeds == 0 || s.Idle {
 			continue
 		}
-		load := s.Offered
+		load := s.Demand()
 		for _, w := range jobsOf(s) {
 			load -= w.Offered
 			if !slices.Contains(jobs, w.Name) {
@@ -83,7 +83,7 @@ func DescribeLoad(r *result.Result) string {
 			}
 		}
 		if s.Peak != nil {
-			load = s.Peak.Offered
+			load = s.Peak.Offered + s.Peak.Refusals
 		}
 		loads = append(loads, load)
 	}

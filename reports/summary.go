@@ -210,12 +210,26 @@ func formatThroughput(s *result.Strategy, g Goal) string {
 	switch {
 	case !s.Overloaded:
 		return served
+	case describeLoneOverload(s) != "":
+		return served + ", " + describeLoneOverload(s)
 	case s.Client.Queued > 0:
 		return served + ", growing backlog"
 	case isTotal && s.Throughput.Mean < s.Offered && served != text.Rate.Number(s.Offered):
 		return text.Compact.Mean(s.Throughput) + " of " + text.Rate.Number(s.Offered)
 	}
 	return served + ", overloaded"
+}
+
+// describeLoneOverload returns a phrase such as "only noisy is overloaded" if s misses the SLO just because one of its
+// several workloads falls behind. Otherwise it returns "".
+func describeLoneOverload(s *result.Strategy) string {
+	missed := s.SLO.With(result.Fail)
+	behind := slices.DeleteFunc(slices.Clone(s.Workloads), func(w result.Workload) bool { return !w.Latency.Rising })
+	isOnlyMiss := len(missed) == 1 && missed[0].Caps(metric.Overloaded) && s.Client.Queued == 0
+	if !isOnlyMiss || len(behind) != 1 || len(s.Workloads) == 1 {
+		return ""
+	}
+	return "only " + behind[0].Name + " is overloaded"
 }
 
 // formatP99 formats the P99 of all operations of s, at the peak if there is one.

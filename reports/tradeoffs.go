@@ -168,6 +168,8 @@ func formatLimitation(c result.TradeOff) string {
 		return share + " more of the requests in " + c.Subject + " miss their key"
 	case result.WorkloadOff:
 		return "turns off the workload " + c.Subject
+	case result.RateLimited:
+		return share + " of " + c.Subject + " refused"
 	case result.RefusedWork:
 		return "refuses " + share + " of " + c.Subject + " in the client"
 	case result.FailingWork:

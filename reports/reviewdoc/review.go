@@ -80,6 +80,12 @@ func (v *review) question() string {
 		data = ", with " + text.Bytes.Short(today.Bytes)
 	}
 	all := []string{fmt.Sprintf("Today's peak is %s%s on %s.", text.Rate.Short(today.Rate), data, size(&today.Design))}
+	if today.Throttles != nil {
+		all = append(
+			all,
+			"Rate limits leave "+reports.ListTradeOffs(today.Throttles)+", and do not rise with the load.",
+		)
+	}
 	if f.Start != today.Demand {
 		all = append(all, "We plan for "+describeDemand(f.Start)+".")
 	}
