@@ -89,7 +89,10 @@ func IsUniform(r *result.Result, g Goal) bool {
 
 // ServesLoad reports whether s serves all the operations that g is about, at the time that they are offered.
 func ServesLoad(s *result.Strategy, g Goal) bool {
-	return !s.Idle && !s.Overloaded && ErrorRate(s, g) == 0 && !fallsBehind(seriesOf(s, g))
+	refuses := slices.ContainsFunc(s.Throttles(), func(t result.TradeOff) bool {
+		return cmp.Or(g.Quantity.Selector["workload"], t.Subject) == t.Subject
+	})
+	return !s.Idle && !s.Overloaded && !refuses && ErrorRate(s, g) == 0 && !fallsBehind(seriesOf(s, g))
 }
 
 // fallsBehind reports whether the throughput is visibly below the offered load in some part of a chart.
