@@ -128,6 +128,10 @@ func (k *Keys) ranks() []uint16 {
 	if strings.HasSuffix(k.Memory.MaxmemoryPolicy, "-lfu") { // A counter reflects several uses, not only the last.
 		uses = 4
 	}
+	var jobAge float32
+	for _, age := range k.JobAges {
+		jobAge = max(jobAge, age)
+	}
 	unit := sim.Exponential(time.Second).Quantiles()
 	protectsPermanent := strings.HasPrefix(k.Memory.MaxmemoryPolicy, "volatile-") && k.ExpireAt != nil
 	for key := range ranks {
@@ -144,10 +148,12 @@ func (k *Keys) ranks() []uint16 {
 			gap += unit.At(sim.Mix(draw + uint64(i))).Seconds()
 		}
 		idle := float32(gap / cmp.Or(rates[key], sum/float64(known)))
-		if k.JobAges != nil && k.JobAges[key] > 0 {
-			if age := float32(uses) * k.JobAges[key]; age < idle || rates[key] == 0 {
-				idle = age
-			}
+		switch {
+		case k.JobAges == nil:
+		case rates[key] == 0: // Only the job has used the key since it began, if at all.
+			idle = cmp.Or(k.JobAges[key], jobAge+idle) * float32(uses)
+		case k.JobAges[key] > 0:
+			idle = min(idle, k.JobAges[key]*float32(uses))
 		}
 		ranks[key] = uint16(math.Float32bits(idle) >> 19) // the exponent and four bits of the mantissa
 	}
