@@ -244,8 +244,8 @@ type Strategy struct {
 	Accounting Accounting `json:"accounting"`
 	Peak       *Peak      `json:"peak,omitempty"` // nil unless the load has steps or a ramp
 	Playback   *Playback  `json:"playback,omitempty" seeds:"some"`
-	// Stretch is the part of a migration or a job that the figures describe, because it is worse than the start of
-	// that work. It is nil if they describe the start.
+	// Stretch is the part of a migration or a job that the figures describe, because it misses limits that the start
+	// of that work does not. It is nil if they describe the start.
 	Stretch *Stretch `json:"stretch,omitempty" seeds:"some"`
 	// Projected lists the quantities of thresholds whose values are projected from such parts.
 	Projected []Quantity `json:"projected,omitempty" seeds:"some"`

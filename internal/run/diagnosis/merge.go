@@ -186,7 +186,7 @@ func Conclude(s *result.Strategy) {
 		explains := func(d result.Diagnostic) bool { return slices.Contains(d.SLOs, t.Expr) }
 		needsCause := t.Verdict == result.Fail && t.Quantity.Metric != metric.Findings
 		if needsCause && !slices.ContainsFunc(s.Diagnostics, explains) {
-			s.Diagnostics = append(s.Diagnostics, unexplainedThreshold(&t, s.Seeds))
+			addCause(s, &t)
 		}
 	}
 	isMissed := func(expr string) bool { return slices.Contains(missed, expr) }
@@ -220,4 +220,16 @@ func Conclude(s *result.Strategy) {
 		}
 	}
 	s.Diagnostics = slices.DeleteFunc(s.Diagnostics, isRare)
+}
+
+// addCause gives s a diagnostic for t, which it misses although no run has found a cause. A projected total can exceed
+// a limit that each stretch meets, so its cause is the diagnostic about that metric.
+func addCause(s *result.Strategy, t *result.Threshold) {
+	for i := range s.Diagnostics {
+		if d := &s.Diagnostics[i]; t.IsProjected && slices.Contains(lookup(d.Rule).Metrics, t.Quantity.Metric) {
+			d.SLOs = append(d.SLOs, t.Expr)
+			return
+		}
+	}
+	s.Diagnostics = append(s.Diagnostics, unexplainedThreshold(t, s.Seeds))
 }

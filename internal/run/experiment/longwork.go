@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"hotslot/internal/metric"
+	"hotslot/internal/rule"
 	"hotslot/internal/run/collect"
 	"hotslot/internal/run/diagnosis"
 	"hotslot/internal/run/doubt"
@@ -23,7 +24,7 @@ import (
 )
 
 // This file simulates the stretches of work that outlasts a run; see package stretch. Each stretch must meet the SLO
-// as if it were the run. The outcome that is reported is that of the first one, unless another is worse.
+// as if it were the run. The outcome that is reported is that of the first one, unless another misses more limits.
 
 // A longWorkPolicy says what a run does about steady work that it does not finish.
 type longWorkPolicy int
@@ -50,16 +51,22 @@ type projector struct {
 	judged  []result.Quantity // those of the limits, with their variants
 	works   []stretch.Work
 
-	readings  []reading // that of the first run, and then one for each stretch
-	shown     measured
-	worst     reading // that of shown
-	doubts    []doubt.Finding
-	longest   time.Duration                // of the projected times
-	reached   []string                     // the events that a last stretch has completed
-	final     map[result.MetricKey]float64 // the compared values of a last stretch
-	misplaced *[]result.MisplacedKeys      // after a migration; its other stretches end with a slot half moved
+	readings []reading // that of the first run, and then one for each stretch
+	shown    measured
+	worst    reading // that of shown
+	doubts   []doubt.Finding
+	longest  time.Duration // of the projected times
+	reached  []string      // the events that a last stretch has completed
+	endings  []ending
 
 	operations, events uint64 // of all runs
+}
+
+// An ending is the outcome of the last stretch of some work.
+type ending struct {
+	of result.Ref
+	*result.Strategy
+	compared map[result.MetricKey]float64 // see [runSpec.comparedValues]
 }
 
 // A reading holds what one stretch has measured.
@@ -67,7 +74,6 @@ type reading struct {
 	*stretch.Stretch                                // nil for the first run
 	values           []float64                      // of projector.judged; NaN if the stretch has no bearing on one
 	latencies        map[int]*clientstats.Histogram // behind those values that are percentiles over the work
-	harms            []result.Rule                  // of the diagnostics that clients can notice
 	length           time.Duration                  // for which the work has gone on
 }
 
@@ -229,7 +235,9 @@ func (p *projector) specFor(w stretch.Work, s *stretch.Stretch, length time.Dura
 	spec.progress, spec.onAdvance = s.Start, nil
 	spec.reschedule(w.Subject(), begin)
 	settings := &spec.strategy.Settings
-	if s.Part == result.TypicalPart { // The time before the work would dilute it.
+	// The time before the work dilutes a stretch. A typical one has none of it, and the others no more than the first.
+	settings.Warmup += max(0, begin.Sub(max(w.Begin(), sim.Time(settings.Warmup))))
+	if s.Part == result.TypicalPart {
 		settings.Warmup = time.Duration(begin)
 	}
 	settings.Duration = time.Duration(begin) + length - settings.Warmup
@@ -254,13 +262,10 @@ func (p *runSpec) reschedule(work result.Ref, at sim.Time) {
 
 // read returns the reading of m, which is the run of s.
 func (p *projector) read(ctx context.Context, m measured, s *stretch.Stretch) (reading, error) {
-	var harms []result.Rule
 	diagnosis.Detect(m.Run, m.Strategy(), p.limits)
-	for _, d := range m.Diagnostics {
-		if d.Severity >= result.Minor {
-			harms = append(harms, d.Rule)
-		}
-	}
+	m.Diagnostics = slices.DeleteFunc(m.Diagnostics, func(d result.Diagnostic) bool {
+		return d.Rule == rule.MissedEvent // No stretch has all of the work.
+	})
 	spec := *m.spec
 	spec.quantities = p.judged
 	values, err := spec.values(ctx, p.seed, m.Run)
@@ -282,8 +287,7 @@ func (p *projector) read(ctx context.Context, m measured, s *stretch.Stretch) (r
 			values[i] = math.NaN()
 		}
 	}
-	return reading{Stretch: s, values: values, latencies: latencies, harms: harms,
-		length: spec.strategy.Settings.Duration}, err
+	return reading{Stretch: s, values: values, latencies: latencies, length: spec.strategy.Settings.Duration}, err
 }
 
 // misses returns the number of limits on judged quantity i that the given value exceeds.
@@ -311,27 +315,16 @@ func (p *projector) hasNewMiss(r reading) bool {
 	return slices.ContainsFunc(p.missed(r), func(i int) bool { return p.misses(i, p.worst.values[i]) == 0 })
 }
 
-// isWorse reports whether r should replace the reported run: if it misses another limit or, while all limits are met,
-// if the work leaves a harm behind, such as eviction.
-func (p *projector) isWorse(r reading) bool {
-	if missed := len(p.missed(p.worst)); missed > 0 || p.hasNewMiss(r) {
-		return p.hasNewMiss(r) && len(p.missed(r)) >= missed
-	}
-	isNew := func(harm result.Rule) bool { return !slices.Contains(p.worst.harms, harm) }
-	return r.Part == result.LastPart && slices.ContainsFunc(r.harms, isNew)
-}
-
 // keep adds r, the reading of m.
 func (p *projector) keep(m measured, r reading, isShort bool) {
 	p.readings = append(p.readings, r)
-	if !isShort && p.isWorse(r) {
+	if !isShort && p.hasNewMiss(r) && len(p.missed(r)) >= len(p.missed(p.worst)) {
 		p.shown, p.worst = m, r
 	}
 	if r.Part == result.LastPart {
-		p.final = m.spec.comparedValues(m.Run, nil)
-		if r.Of.Kind == result.EventRef {
-			p.misplaced = new(m.Strategy().MisplacedKeys)
-		}
+		end := ending{r.Of, m.Strategy(), m.spec.comparedValues(m.Run, nil)}
+		end.Diagnostics = m.Diagnostics
+		p.endings = append(p.endings, end)
 		for i, e := range m.Cluster().Config.Events {
 			if m.WhyIncomplete(i) == "" {
 				p.reached = append(p.reached, e.Name)

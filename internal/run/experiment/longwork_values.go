@@ -27,13 +27,8 @@ func (p *projector) apply(out *sample) (ranges []doubt.Projection) {
 	if p.worst.Stretch != nil {
 		out.Stretch = &p.worst.Stretch.Stretch
 	}
-	if p.misplaced != nil {
-		out.MisplacedKeys = *p.misplaced
-	}
-	for _, q := range result.ComparedQuantities(nil) {
-		if value, ok := p.final[q.Key()]; ok && q.Metric.Info().OverStretches == metric.Final {
-			out.Runs[0].Values[q.Key()] = value
-		}
+	for _, end := range p.endings {
+		end.addTo(out)
 	}
 	out.operations, out.events = p.operations, p.events
 	out.Diagnostics = slices.DeleteFunc(out.Diagnostics, func(d result.Diagnostic) bool {
@@ -63,6 +58,28 @@ func (p *projector) apply(out *sample) (ranges []doubt.Projection) {
 		}
 	}
 	return ranges
+}
+
+// addTo gives out the state that the work leaves behind, and any shortage of memory that only shows by then.
+func (e ending) addTo(out *sample) {
+	if e.of.Kind == result.EventRef { // The other stretches end with a slot half moved.
+		out.MisplacedKeys = e.MisplacedKeys
+	}
+	out.Cost.Evicted = max(out.Cost.Evicted, e.Cost.Evicted)
+	for _, d := range e.Diagnostics {
+		if d.Area == result.NodeMemory && d.Severity >= result.Minor && out.Diagnostic(result.Minor, d.Rule) == nil {
+			d.Draft = append([]result.Span{{Text: "in the last seconds of " + e.of.Name + ", "}}, d.Draft...)
+			out.Diagnostics = append(out.Diagnostics, d)
+		}
+	}
+	compared := out.Runs[0].Values
+	for _, q := range result.ComparedQuantities(nil) {
+		value, ok := e.compared[q.Key()]
+		how := q.Metric.Info().OverStretches
+		if ok && (how == metric.Final || how == metric.Summed && value > compared[q.Key()]) {
+			compared[q.Key()] = value
+		}
+	}
 }
 
 // worstValue returns the worst reading of judged quantity i. The value of the reported run takes the place of its

@@ -146,6 +146,11 @@ func TestResharding(t *testing.T) {
 			workload.cart = { kind = "keys", keys = "{c}:%d", count = 100, slots = [16000], rate = "500/s" }
 			workload.a = { kind = "keys", keys = "a", type = "hash", elements = 200_000, slots = [6500], rate = "0/s" }
 			workload.b = { kind = "keys", keys = "{d}", type = "hash", elements = 100_000, rate = "0/s" }`},
+		{name: "no findings", set: "slo=['findings == 0']", verdict: result.Pass},
+		// The hash delays about 2% of the operations in four seconds, whatever has happened before.
+		{name: "big key after a harmless fault", verdict: result.Fail, shown: result.BigKeyPart, text: `
+			workload.big = { kind = "keys", keys = "{d}", type = "hash", elements = 120_000, rate = "0/s" }
+			event.stall = { at = "2s", do = "stall", node = "primary 0", block_time = "1ms" }`},
 		{name: "one stall", set: "slo=['p99 < 5s']", verdict: result.Pass, seconds: 92,
 			text: `event.stall = { at = "2.5s", do = "stall", node = "added 0", block_time = "2s" }`},
 		{name: "event after the end", verdict: result.Fail, shown: result.LastPart,
@@ -268,6 +273,16 @@ func TestJob(t *testing.T) {
 				over = "60s", every = "24h" }`,
 		},
 	})
+}
+
+// A third of the job's keys fit, so it evicts a key for at least two thirds of its 90,000 writes.
+func TestJobThatRewritesEvictedKeys(t *testing.T) {
+	set := "workload.job.keys=new:%d;workload.job.value_size=1KB;node.maxmemory=15MB;workload.api.count=100;" +
+		"node.maxmemory_policy=allkeys-lru;slo=['evicted_keys < 40000']"
+	s := workCase{set: set, verdict: result.Fail}.check(t, backfill)
+	if d := s.Cause(); d == nil || d.Rule != rule.Eviction {
+		t.Errorf("the cause is %+v, want eviction", d)
+	}
 }
 
 // The verdicts and the times are those of whole runs with version 1.0.0.
