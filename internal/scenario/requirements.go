@@ -141,7 +141,7 @@ var clientRequirements = []requirement{
 		"behind a proxy, which routes the commands. Use the [proxy] table instead",
 		func(u *usage) bool { return u.Proxy.Pods == 0 }},
 	{"client.", `stateless cpu_per_slot_map pool.connect_* pool.keep_* pool.initial_size pool.backoff*
-		pool.strands_waiters`,
+		pool.strands_waiters tcp_user_timeout`,
 		"behind a proxy, where clients have no slot map and connect instantly. Remove it, or set proxy.pods = 0",
 		func(u *usage) bool { return u.Proxy.Pods == 0 }},
 

@@ -96,7 +96,7 @@ func (c *Client) sendToOldAddress(now sim.Time, to endpoint, head sim.Ref) {
 	isShared := c.sharesConns(k.gen())
 	failsAt := c.oldAddresses.attemptEnd(now, &c.cfg, to, isShared)
 	if isShared && c.net.Addresses.EndedInCrash(to.node, to.address) { // The connection still seems to be open.
-		failsAt = now.Add(network.RetransmitLimit)
+		failsAt = now.Add(c.net.RetransmitLimit(c.sched.At(head)))
 	}
 	for ref, m := range chain(c.sched, head) {
 		c.countOldAddress(now, k, m.Part, to.node)

@@ -72,9 +72,11 @@ type Config struct {
 	KnownAddressesOnly bool          `toml:"known_addresses_only" advanced:"true" about:"fail a command that is redirected to a new address of a node, until the slot map has that address"`
 	OldAddressTimeout  time.Duration `toml:"old_address_timeout" advanced:"true" bare:"ms" range:"0s to 1h" about:"connect timeout for an address that a node no longer has, unless pool.connect_timeout is set; 0 means timeout, or else 127s"`
 
+	TCPUserTimeout time.Duration `toml:"tcp_user_timeout" toml-proxy:"-" bare:"ms" range:"0s to 24h" about:"close a connection whose host acknowledges nothing for this long (TCP_USER_TIMEOUT); with 0, Linux takes 15 minutes"`
+
 	CheckReplicas bool `toml:"check_replicas" about:"when loading the slot map, skip replicas that INFO replication shows are not in sync"`
 
-	SubscribeToSentinels bool `toml:"subscribe_to_sentinels" default:"true" about:"sentinel: subscribe to failover notifications; if false, clients find the new primary only when the old one disconnects"`
+	SubscribeToSentinels bool `toml:"subscribe_to_sentinels" default:"true" about:"sentinel: subscribe to failover notifications, or find the new primary on reconnecting; off for a library on a managed service"`
 
 	NotificationDelay time.Duration `toml:"notification_delay" advanced:"true" range:"0s to 1h" about:"sentinel: if set, look for the new primary only this long after a notification, and connect to all replicas first"`
 	RetrySameNode     bool          `toml:"retry_same_node" advanced:"true" about:"sentinel: a retry goes to the same node as the first attempt, even after a failover"`
@@ -97,6 +99,9 @@ type Config struct {
 	// Reserved is the number of Processes, counted from the last, that run only the workloads which name them in
 	// [Workload.Own]. It is not a setting.
 	Reserved int
+	// UsesEndpoint is set if the processes find the primary by a managed service's DNS name, for which the Sentinels
+	// stand in. It is not a setting.
+	UsesEndpoint bool
 }
 
 // Pool configures pools of connections that carry one request or pipeline at a time.

@@ -17,6 +17,9 @@ func (c *Client) TryComplete(at sim.Time, m *wire.Message) bool {
 	}
 	switch k := c.calls.get(m.Handle); {
 	case k.isLate(at, m):
+		if c.breaksSharedConn(k, m) {
+			return false
+		}
 		c.dropLateReply(k, m)
 	case c.needsAction(k, m):
 		return false
@@ -54,10 +57,19 @@ func (c *Client) needsAction(k call, m *wire.Message) bool {
 		c.links.enabled() && m.Status == wire.ConnectionError
 }
 
+// breaksSharedConn reports whether reply m is the failure of a shared connection. A process notices that even if all
+// commands on the connection have timed out.
+func (c *Client) breaksSharedConn(k call, m *wire.Message) bool {
+	return m.Status == wire.ConnectionError && m.Conn != privateConn && c.sharesConns(k.gen())
+}
+
 // handleReply processes a reply at its arrival time.
 func (c *Client) handleReply(now sim.Time, ref sim.Ref, m *wire.Message) {
 	switch k := c.calls.get(m.Handle); {
 	case k.isLate(now, m):
+		if c.breaksSharedConn(k, m) {
+			c.noteError(now, m, 0)
+		}
 		c.dropLateReply(k, m)
 		c.sched.Free(ref)
 	case m.Status == wire.OK:

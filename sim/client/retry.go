@@ -132,14 +132,21 @@ func (b backoff) delay(n uint16, draws sim.Stream, drawIndex uint64) time.Durati
 	return d - time.Duration(sim.Below(draws.Sub(int(n)).At(drawIndex), int(random)+1))
 }
 
+// noteError updates the connections and the slot map of a process after error reply m, whose command has had the given
+// number of retries. It reports whether commands should wait for a reconnect.
+func (c *Client) noteError(now sim.Time, m *wire.Message, retries uint16) (reconnects bool) {
+	reconnects = m.Status == wire.ConnectionError && c.noteDisconnect(now, m.Process, m.From)
+	if !reconnects {
+		c.refresher.noteError(now, m.Process, m.Status, m.From, retries)
+	}
+	return reconnects
+}
+
 // handleError handles a command that failed, or got a redirect that it may not
 // follow. The command waits for a reconnect, is retried, or fails for good.
 func (c *Client) handleError(now sim.Time, k call, ref sim.Ref, m *wire.Message) {
 	p := &k.parts()[m.Part]
-	reconnects := m.Status == wire.ConnectionError && c.noteDisconnect(now, m.Process, m.From)
-	if !reconnects {
-		c.refresher.noteError(now, m.Process, m.Status, m.From, p.retries)
-	}
+	reconnects := c.noteError(now, m, p.retries)
 	// The timeout of a command in flight goes to retryInFlight instead, so this one is that of a new connection.
 	isFinal := m.Status == wire.Timeout && c.cfg.RetryReplyTimeoutsOnly
 	switch {

@@ -26,6 +26,12 @@ func (c *Config) sentinelTriggers(triggers RefreshTriggers) RefreshTriggers {
 	return triggers.always(wire.ConnectionError, wire.ClusterDown, wire.ReadOnly)
 }
 
+// ReconnectsAfterTimeout reports whether a client of Sentinel looks for the primary when a command gets no reply.
+func (c *Config) ReconnectsAfterTimeout() bool {
+	timesOut := c.Timeout > 0 || c.Deadline > 0 && !c.Pipelined
+	return timesOut && c.refreshTriggers(true).enabled(wire.Timeout)
+}
+
 // handlePush handles a Sentinel's +switch-master, or a node closing its
 // connections. A process that does not subscribe to the Sentinels notices only
 // when its own primary disconnects.

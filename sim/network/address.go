@@ -2,14 +2,10 @@ package network
 
 import (
 	"maps"
-	"time"
 
 	"hotslot/sim"
 	"hotslot/sim/wire"
 )
-
-// RetransmitLimit is how long a connection retransmits unacknowledged data before it fails. See maxRetransmits.
-const RetransmitLimit = 924600 * time.Millisecond
 
 // An addressBook holds the true address of each node.
 //
@@ -77,7 +73,7 @@ func (b *addressBook) isOrphaned(r route, m *wire.Message) bool {
 // retransmitOrphan is like retransmit, for a message that can never get through.
 func (n *Network) retransmitOrphan(now sim.Time, r route, ref sim.Ref, m *wire.Message) {
 	delete(n.attempts, ref)
-	switch failsAt := m.Sent.Add(RetransmitLimit); {
+	switch failsAt := m.Sent.Add(n.RetransmitLimit(m)); {
 	case n.connClosed(m):
 		n.drop(ref, m)
 	case now < failsAt:

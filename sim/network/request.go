@@ -1,6 +1,8 @@
 package network
 
 import (
+	"time"
+
 	"hotslot/sim"
 	"hotslot/sim/wire"
 )
@@ -49,6 +51,8 @@ type endpoints struct {
 	prefetcher Prefetcher                                       // may be nil
 	dialer     Dialer                                           // nil if the client does not model opening connections
 	onReset    func(at sim.Time, process int, node sim.ActorID) // may be nil
+
+	userTimeout time.Duration // see SetUserTimeout
 }
 
 func newEndpoints(nodes int) endpoints {

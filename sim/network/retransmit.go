@@ -13,9 +13,31 @@ const (
 	minRTO = 200 * time.Millisecond // TCP_RTO_MIN in Linux
 	maxRTO = 120 * time.Second      // TCP_RTO_MAX in Linux
 
-	// maxRetransmits is tcp_retries2. With these timeouts a connection fails after 924.6 s.
-	maxRetransmits = 15
+	// maxRetransmits is tcp_retries2. With these timeouts, a connection fails after defaultRetransmitLimit.
+	maxRetransmits         = 15
+	defaultRetransmitLimit = 924600 * time.Millisecond
 )
+
+// SetUserTimeout sets TCP_USER_TIMEOUT on the connections of the client processes. With 0, tcp_retries2 applies.
+func (n *Network) SetUserTimeout(d time.Duration) { n.endpoints.userTimeout = d }
+
+// RetransmitLimit returns how long request m may stay unacknowledged before its connection fails. Linux counts a user
+// timeout from the first retransmission (retransmits_timed_out in tcp_timer.c).
+func (n *Network) RetransmitLimit(m *wire.Message) time.Duration {
+	if n.endpoints.userTimeout > 0 && n.Hosts.fromClient(m) {
+		return minRTO + n.endpoints.userTimeout
+	}
+	return defaultRetransmitLimit
+}
+
+// failureTime returns when the sender of m gives up on a connection that makes no progress after the given time.
+// It returns sim.Never unless m is an unacknowledged request.
+func (n *Network) failureTime(since sim.Time, m *wire.Message) sim.Time {
+	if m.Kind != wire.MsgRequest || m.Flags&wire.FlagAckedByHost != 0 {
+		return sim.Never
+	}
+	return since.Add(n.RetransmitLimit(m))
+}
 
 // A route is the path of a message.
 type route struct {
@@ -53,9 +75,16 @@ func (n *Network) routeOf(m *wire.Message) route {
 // wait for it, in order.
 type backoff struct {
 	expires  sim.Time
+	failsAt  sim.Time      // when the connection fails, with all of its messages
 	rto      time.Duration // current retransmission timeout
 	attempt  int           // number of consecutive failed transmissions
 	messages int           // number of messages waiting
+}
+
+// A loneBackoff is the part of a backoff that a message on a dedicated connection needs.
+type loneBackoff struct {
+	failsAt sim.Time
+	attempt int
 }
 
 // A backoffTable holds the running retransmission timers, by node. Once a fault has occurred, every message needs a
@@ -84,12 +113,13 @@ func (n *Network) intercept(depart sim.Time, ref sim.Ref, m *wire.Message) bool 
 			return false
 		}
 		if r.conn == 0 {
-			n.attempts[ref] = 1
+			n.attempts[ref] = loneBackoff{failsAt: n.failureTime(depart, m), attempt: 1}
 			n.sched.Post(depart.Add(minRTO), n.id, ref)
 			return true
 		}
-		b = backoff{expires: depart.Add(minRTO), rto: minRTO, attempt: 1}
+		b = backoff{expires: depart.Add(minRTO), failsAt: sim.Never, rto: minRTO, attempt: 1}
 	}
+	b.failsAt = min(b.failsAt, n.failureTime(depart, m))
 	b.messages++
 	n.backoffs[r.conn.node()][r.conn] = b
 	n.sched.Post(max(b.expires, depart), n.id, ref)
@@ -123,16 +153,17 @@ func (n *Network) retransmit(now sim.Time, ref sim.Ref, m *wire.Message) {
 		n.drop(ref, m)
 	case b.expires > now: // an earlier message has just failed and restarted the timer
 		n.sched.Post(b.expires, n.id, ref)
+	case now >= b.failsAt:
+		n.leaveBackoff(r.conn, b)
+		n.timeOut(now, ref, m)
 	case !n.faults.drops(r, m, b.attempt):
+		b.failsAt = n.failureTime(now, m)
 		b.rto, b.attempt = minRTO/2, 0 // a success resets the RTO; the next failure doubles it
 		n.leaveBackoff(r.conn, b)
 		n.resend(now, ref, m)
-	case retransmitsExhausted(m, b.attempt):
-		n.leaveBackoff(r.conn, b)
-		n.timeOut(now, ref, m)
 	default:
 		b.rto = min(2*b.rto, maxRTO)
-		b.expires = now.Add(b.rto)
+		b.expires = min(now.Add(b.rto), b.failsAt)
 		b.attempt++
 		n.backoffs[r.conn.node()][r.conn] = b
 		n.sched.Post(b.expires, n.id, ref)
@@ -152,25 +183,21 @@ func (n *Network) leaveBackoff(conn connKey, b backoff) {
 
 // retransmitAlone is like retransmit, for a message on a dedicated connection.
 func (n *Network) retransmitAlone(now sim.Time, r route, ref sim.Ref, m *wire.Message) {
-	attempt := n.attempts[ref]
+	b := n.attempts[ref]
 	delete(n.attempts, ref)
 	switch {
 	case n.connClosed(m):
 		n.drop(ref, m)
-	case !n.faults.drops(r, m, attempt):
-		n.resend(now, ref, m)
-	case retransmitsExhausted(m, attempt):
+	case now >= b.failsAt:
 		n.timeOut(now, ref, m)
+	case !n.faults.drops(r, m, b.attempt):
+		n.resend(now, ref, m)
 	default:
-		n.attempts[ref] = attempt + 1
-		rto := min(minRTO<<min(attempt, maxRetransmits), maxRTO)
-		n.sched.Post(now.Add(rto), n.id, ref)
+		rto := min(minRTO<<min(b.attempt, maxRetransmits), maxRTO)
+		b.attempt++
+		n.attempts[ref] = b
+		n.sched.Post(min(now.Add(rto), b.failsAt), n.id, ref)
 	}
-}
-
-// retransmitsExhausted reports whether the sender of m gives up after the given number of failures.
-func retransmitsExhausted(m *wire.Message, attempts int) bool {
-	return m.Kind == wire.MsgRequest && m.Flags&wire.FlagAckedByHost == 0 && attempts > maxRetransmits
 }
 
 // timeOut fails a request with ETIMEDOUT, as the client's kernel would.

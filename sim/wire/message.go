@@ -160,7 +160,7 @@ const (
 	FlagLock                          // SET NX or DEL of the lock that guards Key, rather than of Key itself
 	FlagRefill                        // the write repopulates a cache or its lock, so losing it loses no data
 	FlagCached                        // the client's local cache needs to see the reply
-	FlagAckedByHost                   // a host acknowledged the request and then crashed, so TCP never times out
+	FlagAckedByHost                   // a host acknowledged the request and then crashed, so TCP has no timer for it
 
 	// Flags on replies.
 

@@ -190,6 +190,7 @@ var features = []feature{
 		event.outage.at = "300ms"
 		event.outage.do = "kill" | "freeze" | "crash-host"
 		event.outage.node = "primary 0"
+		client.tcp_user_timeout = "0s" | "500ms"
 		event.outage.for = "3s"` + traffic},
 	{"clients of Sentinel", "consumers.errors > 0", `cluster.kind = "sentinel"
 		cluster.gossip = true

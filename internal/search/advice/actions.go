@@ -11,6 +11,7 @@ type action struct {
 var clientTerms = map[string]string{
 	"timeout":              "command timeout",
 	"deadline":             "time limit for an operation with its retries",
+	"tcp_user_timeout":     "TCP user timeout",
 	"connections":          "number of connections from each process to each node",
 	"refresh_interval":     "interval between periodic slot map reloads",
 	"refresh_min_interval": "minimum time between slot map reloads",
