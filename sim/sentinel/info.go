@@ -51,6 +51,9 @@ func (s *State) replicaPromoted() {
 	s.configEpoch = s.failover.epoch
 	s.save()
 	s.logEvent(wire.EventPromotedReplica, s.failover.promoted, int64(s.configEpoch), 0)
+	if s.env.DemotesAtOnce && !s.peers[s.primary].down {
+		s.send(s.primary, Message{Kind: ReplicaOf, Primary: s.failover.promoted})
+	}
 	s.enterStage(reconfReplicas)
 	s.forceHellos()
 }

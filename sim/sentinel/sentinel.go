@@ -59,6 +59,10 @@ type Env struct {
 	// instantaneous.
 	SaveLatency func(draw uint64) time.Duration
 	Messages
+
+	// DemotesAtOnce makes a running primary a replica as soon as its successor is promoted, as a managed service does.
+	// Real Sentinels leave it writable for about ten seconds, and rely on their notifications to move the clients.
+	DemotesAtOnce bool
 }
 
 // EffectiveQuorum returns the number of Sentinels that must agree that the primary is down.
