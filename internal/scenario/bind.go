@@ -349,6 +349,7 @@ func (b *binder) client(v *value, c *client.Config) {
 	profile := libraryProfile(v.table().text("library"))
 	if profile != nil {
 		b.table(profile, c, "client")
+		c.SubscribeToSentinels = c.SubscribeToSentinels && b.deployment != managed
 	}
 	if changes := profileChanges(v.table().text("library"), b.deployment); changes != nil {
 		b.table(changes, c, "client")

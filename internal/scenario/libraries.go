@@ -99,7 +99,7 @@ func libraryProfile(name string) *value {
 		return nil
 	}
 	return profile.filter(func(key string) bool {
-		return key != reportedAs && key != trialsKey && !lists(key, string(KindSentinel))
+		return key != reportedAs && key != trialsKey && !lists(key, string(KindSentinel)) && !lists(key, managed)
 	})
 }
 
@@ -127,6 +127,9 @@ func subprofile(release, deployment string) *value {
 	return nil
 }
 
+// managed names the deployment in which clients connect to a managed service's endpoint, without cluster mode.
+const managed = "managed"
+
 // profileDeployment returns the deployment whose subtable of a profile applies to the settings in tree, or "".
 func (b *binder) profileDeployment(tree *value) string {
 	pods, _ := tree.at("proxy.pods").data.(int64)
@@ -135,7 +138,7 @@ func (b *binder) profileDeployment(tree *value) string {
 	case tree.at("cluster.kind").data != string(KindSentinel) || pods > 0:
 		return ""
 	case providerOf(b.catalog.Find(nodeType)) != "":
-		return "managed"
+		return managed
 	}
 	return string(KindSentinel)
 }
@@ -164,9 +167,13 @@ func (s *Settings) libraryNotes() (notes []string) {
 
 // FailsOverWithSentinel reports whether an event can make the clients ask Sentinel for a new primary.
 func (s *Settings) FailsOverWithSentinel() bool {
-	failsOver := s.hasOutage() || s.SilencesPrimary()
-	return s.Cluster.NumSentinels() > 0 && s.Proxy.Pods == 0 && s.Provider() == "" && failsOver
+	return s.Cluster.NumSentinels() > 0 && s.Proxy.Pods == 0 && !s.Client.UsesEndpoint && s.mayFailOver()
 }
+
+// FailsOverWithEndpoint reports whether an event can make a managed service point its endpoint at a new primary.
+func (s *Settings) FailsOverWithEndpoint() bool { return s.Client.UsesEndpoint && s.mayFailOver() }
+
+func (s *Settings) mayFailOver() bool { return s.hasOutage() || s.SilencesPrimary() }
 
 // SilencesPrimary reports whether an event can leave the clients' attempts to connect to a primary unanswered.
 func (s *Settings) SilencesPrimary() bool { return slices.ContainsFunc(s.Events, s.silencesPrimary) }
@@ -194,6 +201,9 @@ func (s *Settings) UnmeasuredUses() (release string, uses []string) {
 	}
 	if s.hasConsumers() && (c.Timeout > 0 || c.Deadline > 0) {
 		assume("blocking commands", "blocking_commands", string(c.BlockingCommands))
+	}
+	if s.FailsOverWithEndpoint() && !hasTrial(release, "endpoint") {
+		uses = append(uses, "a failover behind a DNS name")
 	}
 	if s.ChangesAddresses() && !hasTrial(release, "new-addresses") {
 		uses = append(uses, "nodes that return with a new address")

@@ -103,17 +103,20 @@ const triedKey = "tried"
 
 // wasTried reports whether the option for a client setting has been tried with the release and the deployment of s.
 func (s *Settings) wasTried(path patch.Path) bool {
-	options := libraryOptions().get(libraryRelease(s.Client.Library)).get(string(s.clientDeployment()))
+	options := libraryOptions().get(libraryRelease(s.Client.Library)).get(s.clientDeployment())
 	setting := strings.TrimPrefix(string(path), "client.")
-	return s.Provider() == "" && s.optionApplies(options.table().text(triedKey), setting)
+	return s.optionApplies(options.table().text(triedKey), setting)
 }
 
 // clientDeployment returns the kind of deployment that the application's clients connect to.
-func (s *Settings) clientDeployment() Kind {
-	if kind := s.Cluster.Kind; s.Proxy.Pods == 0 && (kind == KindCluster || kind == KindSentinel) {
-		return kind
+func (s *Settings) clientDeployment() string {
+	if s.Client.UsesEndpoint {
+		return managed
 	}
-	return KindStandalone
+	if kind := s.Cluster.Kind; s.Proxy.Pods == 0 && (kind == KindCluster || kind == KindSentinel) {
+		return string(kind)
+	}
+	return string(KindStandalone)
 }
 
 // optionsHeading returns the comment that comes before the options of the library of s, or "" if there is none.
@@ -163,9 +166,6 @@ func (s *Settings) findOption(path patch.Path) (option string, needsOwnCode, ok 
 		return "", false, false
 	}
 	setting := strings.Join(keys, ".")
-	if setting == "subscribe_to_sentinels" && s.Provider() != "" { // Its Sentinels exist only in the model.
-		return "", false, false
-	}
 	for _, entries := range s.optionTables() {
 		for _, key := range entries.keys {
 			if view.optionApplies(key, setting) {
@@ -185,7 +185,7 @@ func (s *Settings) optionTables() (tables []*table) {
 	for _, release := range releasesFrom(s.Client.Library) {
 		options := libraryOptions().get(release)
 		for _, key := range options.table().keys {
-			if lists(key, string(deployment)) {
+			if lists(key, deployment) {
 				tables = append(tables, options.get(key).table())
 			}
 		}

@@ -44,6 +44,8 @@ func TestLibraryOption(t *testing.T) {
 		{"go-redis", "client.retries=10; client.max_attempts=8", "options.MaxRedirects = 7"},
 		{"go-redis", "client.max_attempts=8; client.retries=10", "options.MaxRedirects = 7"},
 		{"go-redis", "client.retries=0", ""}, // it would also stop following redirections
+		{"redis-py", "cluster.kind=sentinel; cluster.primaries=1; node.type=cache.m7g.large; client.read_from=replica",
+			"# use a second client for reads, with the reader endpoint"},
 		{"go-redis", "cluster.kind=sentinel; cluster.primaries=1; client.retries=0", "options.MaxRetries = -1"},
 		{"go-redis", "proxy.pods=2; client.retries=2", "options.MaxRetries = 2"},
 		{"go-redis", "client.read_from=replica; workload.w.read_from=any", "options.RouteRandomly = true"},
@@ -273,7 +275,7 @@ func withLibrary(release, deployment string, terms ...string) *Settings {
 		return nil
 	}
 	s, b := schema.Default[Settings](), binder{}
-	s.Cluster.Kind = Kind(deployment)
+	s.Cluster.Kind, s.Client.UsesEndpoint = Kind(deployment), deployment == "managed"
 	b.client(tree, &s.Client)
 	if b.errs != nil {
 		return nil
@@ -290,7 +292,7 @@ func TestOptionEntries(t *testing.T) {
 		for _, e := range optionEntries(release) {
 			deployments := strings.Split(cmp.Or(e.deployments, "cluster, sentinel, standalone"), ", ")
 			if err := schema.CheckChoice("deployment", deployments[len(deployments)-1],
-				[]string{"cluster", "sentinel", "standalone"}); err != nil {
+				[]string{"cluster", "sentinel", "standalone", "managed"}); err != nil {
 				t.Errorf("%s: %v", release, err)
 			}
 			terms, condition, _ := strings.Cut(e.key, " if ")
@@ -341,7 +343,8 @@ values of a library, run "simulate list libraries NAME".
 
 Words in capitals, such as MILLISECONDS, stand for the setting's value. REPEATS is one limit on retries and
 redirections together, and ATTEMPTS also counts the first attempt. If several rows match, one for your deployment takes
-precedence, and otherwise the first. Clients of a proxy or of client-sharded servers count as standalone. For
+precedence, and otherwise the first. Clients of a proxy or of client-sharded servers count as standalone, and
+"managed" is the endpoint of a managed service without cluster mode. For
 valkey-glide, the names are those of the Node.js package.
 
 In Go, JavaScript and Java, an option is a statement that changes the options or the builder from which you create

@@ -32,7 +32,8 @@ func (b *binder) applyProviderDefaults(tree *value, s *Settings) {
 }
 
 // Permission returns whether and how the setting at path can be given a value of one's own choice on the cluster that
-// s describes. Everything is online on a self-hosted cluster, and so are the settings of clients and applications.
+// s describes. Everything is online on a self-hosted cluster, and so is nearly every setting of clients and
+// applications.
 //
 // Some values are easier to get, as an even division of the slots is. [Settings.PermissionFor] takes that into account.
 func (s *Settings) Permission(path patch.Path) catalog.Permission {
@@ -65,7 +66,7 @@ func (s *Settings) permission(c patch.Change) catalog.Permission {
 	isEvent := takes == result.TakesEvent && len(keys) > 2
 	isOnServers := (takes == result.TakesDeployment || takes == result.TakesHardware) &&
 		slices.ContainsFunc(serverSettings, func(p patch.Path) bool { return p.Contains(c.Path) })
-	if s.Provider() == "" || !isEvent && !isOnServers {
+	if s.Provider() == "" || !isEvent && !isOnServers && takes != result.TakesClient {
 		return catalog.Permission{Access: catalog.Online}
 	}
 	if isEvent {
@@ -76,7 +77,7 @@ func (s *Settings) permission(c patch.Change) catalog.Permission {
 		change += fmt.Sprint("=", c.Value)
 	}
 	p := catalog.ServiceOf(s.Provider()).Permission(change)
-	if isEvent && p.Access == catalog.Undocumented { // a fault, or the time or target of an event
+	if !isOnServers && p.Access == catalog.Undocumented { // such as a fault, or a setting of the clients
 		p.Access = catalog.Online
 	}
 	return p

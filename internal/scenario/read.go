@@ -512,6 +512,7 @@ func (b *binder) settings(tree *value) Settings {
 	if b.hasTooManyErrors() {
 		return s
 	}
+	s.Client.UsesEndpoint = b.deployment == managed
 	b.expandZoneLatencies(tree, &s)
 	s.Proxy.UsesZoneLatency = s.Proxy.Pods > 0 && s.Cluster.Zones > 1 && !tree.has("proxy.latency")
 	s.Cluster.normalize()

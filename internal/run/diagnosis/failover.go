@@ -679,6 +679,8 @@ func detectStaleSlotMap(p *pass) {
 		f.Weight = min(1, f.Weight+failover)
 		f.add(true, "; operations still fail or hang when the run ends").accountsFor(p, 1, metric.RecoveryTime)
 	}
+	mustReconnect := len(p.cl.Sentinels) > 0 && !c.SubscribeToSentinels
+	awaitsKernel := mustReconnect && !c.ReconnectsAfterTimeout() && p.happened(wire.EventHostCrash)
 	f.setting(!periodic && c.RefreshOn != nil && c.RefreshOn[wire.Timeout].Nth == 0, "client.refresh_on",
 		"clients reload the slot map neither after timeouts (client.refresh_on) nor periodically "+
 			"(client.refresh_interval)").
@@ -689,8 +691,13 @@ func detectStaleSlotMap(p *pass) {
 			"clients never reload the slot map periodically (client.refresh_interval)").
 		setting(!p.s.Slotless && c.RefreshInterval > 0, "client.refresh_interval",
 			"clients reload the slot map every %s (client.refresh_interval)", c.RefreshInterval).
-		setting(p.s.Slotless && len(p.cl.Sentinels) > 0 && !c.SubscribeToSentinels, "client.subscribe_to_sentinels",
+		setting(mustReconnect && !c.UsesEndpoint, "client.subscribe_to_sentinels",
 			"clients do not subscribe to the Sentinels' notifications (client.subscribe_to_sentinels)").
+		setting(awaitsKernel && c.TCPUserTimeout == 0, "client.tcp_user_timeout",
+			"without a TCP user timeout (client.tcp_user_timeout), a connection to a silent host stays open for "+
+				"15 minutes").
+		setting(awaitsKernel && c.TCPUserTimeout > 0, "client.tcp_user_timeout",
+			"a connection to a silent host stays open for %s (client.tcp_user_timeout)", c.TCPUserTimeout).
 		waitsForever(p)
 }
 

@@ -195,3 +195,12 @@ func assumedKeySize(e *Evidence, _ *Limit) []Finding {
 	}
 	return []Finding{{Detail: text.Bytes.Short(keyspace.DefaultExtraKeyBytes)}}
 }
+
+func notifiedByEndpoint(e *Evidence, _ *Limit) []Finding {
+	s := e.Settings
+	f := Finding{Subject: settingRef(s.Provider()), Detail: "set client.library"}
+	if s.Client.Library != "" {
+		f.Detail = "remove client.subscribe_to_sentinels"
+	}
+	return findIf(s.FailsOverWithEndpoint() && s.Client.SubscribeToSentinels, f)
+}

@@ -82,6 +82,14 @@ var rules = []Rule{
 		reads:   eachRun, detect: defaultPool, concernsMiss: true,
 	},
 	{
+		Kind: "managed-endpoint", Root: result.InputRoot, Effect: result.Marks, Title: "failover notifications",
+		When: "A managed service without cluster mode has an outage, and its clients get notifications from Sentinel.",
+		message: "the clients learn of a failover from Sentinels, but {subjects} has none, and some libraries stay " +
+			"connected to a lost host for 15 minutes",
+		remedy: "{details}",
+		Limits: outages, detect: notifiedByEndpoint,
+	},
+	{
 		Kind: "diluted-errors", Root: result.InputRoot, Effect: result.Marks, Title: "diluted errors",
 		When:    "The errors of one workload meet a limit only because of the other traffic.",
 		message: "the error rate of {subjects} exceeds the limit, but other traffic dilutes it",
@@ -255,7 +263,7 @@ var rules = []Rule{
 	},
 	{
 		Kind: "unmeasured-library", Root: result.ModelRoot, Effect: result.Informs, Title: "an unmeasured library",
-		When:    "The library's release has not been measured with Sentinel, blocking commands or new addresses.",
+		When:    "The release has not been measured with Sentinel, an endpoint, blocking commands or new addresses.",
 		message: "{subjects} has not been measured with {details}, so real clients may behave differently",
 		detect:  unmeasuredLibrary, concernsMiss: true,
 	},

@@ -245,7 +245,7 @@ const permissionsIntroduction = `
 
 These tables say whether a setting can be changed on a cluster that is in use: online, with downtime, or never. 'advise'
 and 'review' do not recommend what a service never allows. The most specific row applies: 'setting=value' is about one
-value, and 'setting=' about the default. The settings of clients and workloads are yours on every service.
+value, and 'setting=' about the default. Unless they are listed, the settings of clients and workloads are yours.
 `
 
 func writePermissions(b *strings.Builder) {

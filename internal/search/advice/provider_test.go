@@ -21,6 +21,10 @@ func TestManagedClusters(t *testing.T) {
 		tenant      = slow + "workload.w = { kind = 'keys', keys = 'k:%d', count = 900, rate = '8k/s', " +
 			"mix.set = 1 }\n" +
 			"workload.t = { part_of = 'w', share = '30%', keys = '{acme}:%d' }\n"
+		lostHost = "duration = '15s'\nslo = ['recovery_time < 8s']\n" +
+			"cluster = { kind = 'sentinel', replicas = 1, down_after = '1s' }\n" +
+			"workload.w = { kind = 'keys', keys = 'k:%d', count = 100, rate = '20/s' }\n" +
+			"event.e = { at = '2s', do = 'crash-host', node = 'primary 0' }\n"
 	)
 	for name, test := range map[string]struct {
 		file       string
@@ -49,6 +53,14 @@ func TestManagedClusters(t *testing.T) {
 				"cluster = { replicas = 1, node_timeout = '5s' }",
 			untried: "node-timeout", isSlow: true,
 			says: []string{"ElastiCache does not let you change this.", "Switch to valkey-9.1"},
+		},
+		"silent endpoint": {
+			file:    elastiCache + lostHost + "client = { library = 'lettuce', processes = 1, timeout = '1s' }",
+			untried: "subscribe", isSlow: true, says: []string{"set the TCP user timeout to", ".tcpUserTimeout("},
+		},
+		"silent endpoint without a library": {
+			file:    elastiCache + lostHost + "client = { processes = 1, subscribe_to_sentinels = false }",
+			untried: "subscribe", isSlow: true,
 		},
 		"full memory": {
 			file: elastiCache + second + "node.maxmemory = '2MB'\nworkload.w = { kind = 'keys', purpose = 'cache', " +
