@@ -90,6 +90,7 @@ var (
 	SlotUnassigned    = declare("slot-unassigned", resource.Redundancy, resource.RecoveryTime)
 	SlowCommand       = declare("slow-command", resource.NodeCPU)
 	SlowJob           = declare("slow-job", resource.JobTime)
+	FailedMigration   = declare("failed-migration", resource.Resharding)
 	SlowMigration     = declare("slow-migration", resource.Resharding)
 	SlowNetwork       = declare("slow-network", resource.NetworkLatency)
 	SlowReader        = declare("slow-reader", resource.OutputBuffers)

@@ -567,7 +567,34 @@ var (
 		Indicator: metric.MigrationDuration,
 		Doc:       "moving slots takes longer than an SLO allows",
 	}, detectSlowMigration)
+
+	_ = define(Rule{
+		Name:    rule.FailedMigration,
+		Title:   "a failed migration",
+		Area:    result.Topology,
+		Metrics: []metric.ID{metric.MigrationFailed, metric.SlotsOpen},
+		Doc:     "a migration is interrupted or fails before it has moved all of its slots",
+	}, detectFailedMigration)
 )
+
+// detectFailedMigration says what has ended each migration that did not move all of its slots.
+func detectFailedMigration(p *pass) {
+	for i, m := range p.cl.Operator.Migrations() {
+		reason := p.s.Migrations[i].FailureReason
+		if reason == "" || m.Ended == sim.Never || !p.wanted() {
+			continue
+		}
+		subjects := refs(eventRef(m.Event))
+		for j, e := range p.cl.Config.Events {
+			if e.Do == fault.DoInterruptMigration && e.EndsEvent == m.Event && p.cl.Timeline.StartTimes[j] <= m.Ended {
+				subjects, reason = append(subjects, eventRef(e.Name)), "event "+e.Name+" interrupts it"
+			}
+		}
+		p.report(result.Info, subjects, "the migration (event %s) ends at %s, after %s of %s: %s", m.Event,
+			instant("at", m.Ended), m.Moved, count("slots", m.Slots, "slot"), reason).
+			accountsFor(p, 1, p.rule.Metrics...)
+	}
+}
 
 // detectSlowMigration says what the longest migration spends its time on.
 func detectSlowMigration(p *pass) {
