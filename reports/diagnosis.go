@@ -107,7 +107,7 @@ func isFurtherCause(s *result.Strategy, d, cause *result.Diagnostic) bool {
 	isComparable := d.Area == cause.Area && (d.Severity == cause.Severity || cause.Rule == rule.NodeDown)
 	matters := !isComparable || d.Weight >= negligible*cause.Weight ||
 		d.Values[result.Utilization] >= result.HighUtilization && d.Period == result.Period{}
-	isNew := !repeats(d, cause) && !isSameWork(d, cause)
+	isNew := !repeats(d, cause) && !isSameWork(d, cause) && !replaysWork(s, d, cause)
 	// An unexplained miss of a stated objective is listed too, or the leading cause would seem to explain it.
 	isStated := func(t result.Threshold) bool { return !t.IsDefault && slices.Contains(d.SLOs, t.Expr) }
 	isProblem := d.Area != "" || d.Rule == rule.Unknown && slices.ContainsFunc(s.SLO.Thresholds, isStated)
@@ -120,6 +120,18 @@ func isSameWork(a, b *result.Diagnostic) bool {
 	isSameThread := a.Area == result.MainThread && b.Area == a.Area && a.Name(result.NodeRef) == b.Name(result.NodeRef)
 	isSameTime := a.Period.FromS <= b.Period.ToS && b.Period.FromS <= a.Period.ToS
 	return isSameThread && isSameTime && a.Values[result.Share]+b.Values[result.Share] > whole
+}
+
+// replaysWork reports whether d is about a replica that applies the writes with which cause keeps its primary busy.
+func replaysWork(s *result.Strategy, d, cause *result.Diagnostic) bool {
+	i := slices.IndexFunc(s.Nodes, func(n result.Node) bool { return n.ID == d.Name(result.NodeRef) })
+	if d.Rule != rule.Replication || cause.Area != result.MainThread || i < 0 || s.Nodes[i].ReplicaOf == "" {
+		return false
+	}
+	isPrimary := func(r result.Ref) bool { return r.Name == s.Nodes[i].ReplicaOf }
+	return cause.Rule == rule.Load || slices.ContainsFunc(s.Diagnostics, func(other result.Diagnostic) bool {
+		return other.Rule == cause.Rule && slices.ContainsFunc(other.Refs(result.NodeRef), isPrimary)
+	})
 }
 
 // repeats reports whether d is the same problem as other, although perhaps on another node.
