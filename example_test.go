@@ -59,7 +59,7 @@ func ExampleRecordings() {
 		duration = "200ms"
 		node.costs = "round-100k"
 		workload.carts = { kind = "application", file = "carts", requests = 5, request_rate = "120k/s" }
-		slo = ["node.utilization.max < 60%", "lost_writes == 0"]
+		slo = ["cpu < 60%", "lost_writes == 0"]
 	`))
 	if err != nil {
 		log.Fatal(err)
@@ -70,7 +70,7 @@ func ExampleRecordings() {
 	}
 	fmt.Println(res.Err())
 	// Output:
-	// carts.toml: strategy baseline: node.utilization.max < 60% is not met (simulated: 100%)
+	// carts.toml: strategy baseline: cpu < 60% is not met (simulated: 100%)
 	// carts.toml: strategy baseline: overloaded == 0 is not met (simulated: 1)
 }
 

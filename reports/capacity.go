@@ -99,8 +99,8 @@ func ExplainLimit(c *result.StrategyCapacity) string {
 	case describeCause(s) != "":
 		return strings.TrimSuffix(describeCause(s), ".")
 	}
-	if n := s.BusiestNode(); n.Utilization >= minNotableShare {
-		return fmt.Sprintf("The busiest node is %s, at %s CPU", s.Label(n.ID), text.Percent(n.Utilization))
+	if n := s.BusiestCPU(); n.Utilization >= minNotableShare {
+		return fmt.Sprintf("The busiest node is %s, at %s CPU", s.FinalLabel(n.Node), text.Percent(n.Utilization))
 	}
 	return ""
 }

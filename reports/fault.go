@@ -133,7 +133,7 @@ func outagesClause(s *result.Strategy, f *result.Fault) string {
 func stateAfter(s *result.Strategy, f *result.Fault) (clauses []string) {
 	if f.BusiestAfter != "" && f.CPUAfter >= 0.05 {
 		clauses = append(clauses,
-			fmt.Sprintf("the busiest node, %s, is at %s CPU", s.Label(f.BusiestAfter), text.Percent(f.CPUAfter)))
+			fmt.Sprintf("the busiest node, %s, is at %s CPU", s.FinalLabel(f.BusiestAfter), text.Percent(f.CPUAfter)))
 	}
 	if f.Unprotected == 1 {
 		clauses = append(clauses, "1 primary has no replica")

@@ -45,8 +45,8 @@ func answerLines(r *result.Result) []doc.Line {
 // explainMechanism explains the principle behind a strategy's problem. It returns "" if the verdict
 // needs no further explanation.
 func explainMechanism(s *result.Strategy) string {
-	if n := s.BusiestNode(); s.Cause() == nil && !s.Idle && n.ID != "" {
-		return fmt.Sprintf("The busiest node, %s, is at %s CPU.", s.Label(n.ID), text.Percent(n.Utilization))
+	if n := s.BusiestCPU(); s.Cause() == nil && !s.Idle && n.Node != "" {
+		return fmt.Sprintf("The busiest node, %s, is at %s CPU.", s.FinalLabel(n.Node), text.Percent(n.Utilization))
 	}
 	switch c := s.Cause(); {
 	case c == nil:

@@ -30,10 +30,17 @@ func describeStretch(s *result.Stretch) string {
 
 // projectedLines names the work that was not simulated as a whole, and says which part of it the figures describe.
 func projectedLines(rows []*result.Strategy) (lines []doc.Line) {
-	var names []string
+	var names, after []string
 	var worst messageGroups
 	for _, s := range rows {
 		names = append(names, s.ProjectedWork()...)
+		if s.CPUAfterMigration >= minNotableShare {
+			cpu := text.Percent(s.CPUAfterMigration) + " CPU"
+			if len(rows) > 1 {
+				cpu += " with " + s.Name
+			}
+			after = append(after, cpu)
+		}
 		if s.Stretch != nil {
 			worst.add(s.Name, "the figures are those of the worst stretch, "+describeStretch(s.Stretch))
 		}
@@ -42,7 +49,10 @@ func projectedLines(rows []*result.Strategy) (lines []doc.Line) {
 		return worst.lines(projectedLabel)
 	}
 	slices.Sort(names)
-	first := line(projectedLabel, "Stretches of "+text.List(slices.Compact(names))+
-		" were simulated, from start to end. The total time is projected from them.")
-	return append([]doc.Line{first}, worst.lines("")...)
+	msg := "Stretches of " + text.List(slices.Compact(names)) +
+		" were simulated, from start to end. The total time is projected from them."
+	if after != nil {
+		msg += " Afterward, the busiest node is at " + text.List(after) + "."
+	}
+	return append([]doc.Line{line(projectedLabel, msg)}, worst.lines("")...)
 }

@@ -142,9 +142,9 @@ func explainingColumns(r *result.Result) (all []column) {
 		func(t result.Threshold) bool { return t.Quantity.IsLatency() })
 	isBusy := anyStrategy(r, func(s *result.Strategy) bool {
 		if jobTimes(r, s) != "" { // A low mean says nothing about the time in which the job runs.
-			return busiestCPU(s) >= 0.5
+			return s.HighestCPU() >= 0.5
 		}
-		return busiestCPU(s) >= minNotableShare
+		return s.HighestCPU() >= minNotableShare
 	})
 	hasFault := anyStrategy(r, func(s *result.Strategy) bool { return s.Accounting.Fault != nil })
 	hasOutage := anyStrategy(r, func(s *result.Strategy) bool {
@@ -171,7 +171,7 @@ func explainingColumns(r *result.Result) (all []column) {
 		}
 		return formatLatency(s.PubSub.P99)
 	})
-	add(isBusy, cpu, metric.NodeUtilizationMax, formatCPU)
+	add(isBusy && anyStrategy(r, hidesCPU), cpu, metric.CPU, formatCPU)
 
 	in := r.Indicator
 	id := in.Metric.ID
@@ -190,6 +190,16 @@ func explainingColumns(r *result.Result) (all []column) {
 	})
 	return all
 }
+
+// hidesCPU reports whether the busiest CPU of s is more than a limit on its primaries would show.
+func hidesCPU(s *result.Strategy) bool {
+	return !slices.ContainsFunc(s.SLO.Thresholds, func(t result.Threshold) bool {
+		return t.Caps(metric.NodeUtilizationMax) && s.HighestCPU() <= float64(t.Value)+sameUtilization
+	})
+}
+
+// sameUtilization is the difference up to which two utilizations say the same.
+const sameUtilization = 0.03
 
 func hasSeveralQueues(s *result.Strategy) bool {
 	return len(slices.DeleteFunc(slices.Clone(s.Workloads), func(w result.Workload) bool { return w.Queue == nil })) > 1
@@ -233,22 +243,9 @@ func formatP99(s *result.Strategy) string {
 	return text.Micros.Mean(p99)
 }
 
-// busiestCPU returns the utilization of the busiest main thread while its node runs, at the peak if there is one.
-func busiestCPU(s *result.Strategy) (busiest float64) {
-	if s.Peak != nil {
-		return s.Peak.CPU
-	}
-	for _, n := range s.Nodes {
-		if n.Down < 1 {
-			busiest = max(busiest, min(1, n.Utilization/(1-n.Down)))
-		}
-	}
-	return busiest
-}
-
-// formatCPU formats [busiestCPU], or else the period of saturation that this mean would hide.
+// formatCPU formats [result.Strategy.HighestCPU], or else the period of saturation that this mean would hide.
 func formatCPU(s *result.Strategy) string {
-	mean := busiestCPU(s)
+	mean := s.HighestCPU()
 	for i := range s.Diagnostics {
 		d := &s.Diagnostics[i]
 		if episode := formatEpisode(
@@ -265,9 +262,8 @@ func formatCPU(s *result.Strategy) string {
 // formatEpisode formats the utilization that d reports for a part of the run, as in "99% for 2.5 s". It returns ""
 // if d reports none, or if the given mean says about the same.
 func formatEpisode(d *result.Diagnostic, mean float64) string {
-	const tolerance = 0.03
 	utilization, seconds := d.Values[result.Utilization], d.Period.ToS-d.Period.FromS
-	if seconds <= 0 || utilization <= mean+tolerance {
+	if seconds <= 0 || utilization <= mean+sameUtilization {
 		return ""
 	}
 	return text.Percent(utilization) + " for " + text.Seconds(seconds)

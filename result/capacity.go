@@ -194,7 +194,7 @@ type CapacityCost struct {
 func LimitOf(c *Check) CapacityLimit {
 	l := CapacityLimit{Kind: c.Kind, Slot: -1, Strategy: c.Strategy, Measured: c.Miss()}
 	cause := l.Cause()
-	l.Node, l.Key = cmp.Or(cause.Name(NodeRef), c.Strategy.BusiestNode().ID), cause.Name(KeyRef)
+	l.Node, l.Key = cmp.Or(cause.Name(NodeRef), c.Strategy.BusiestCPU().Node), cause.Name(KeyRef)
 	if l.Measured != nil {
 		l.SLO = l.Measured.Condition
 	}

@@ -206,6 +206,7 @@ type Strategy struct {
 	Redirects  Redirects  `json:"redirects"`
 	Workloads  []Workload `json:"workloads"`
 	Nodes      []Node     `json:"nodes"`
+	CPU        CPUUse     `json:"busiest_cpu,omitzero"` // see [Strategy.BusiestCPU]
 	Slots      Slots      `json:"slots"`
 	Cost       Cost       `json:"cost"`
 	// at most one for each resource, on the node that uses the most of it
@@ -247,6 +248,8 @@ type Strategy struct {
 	// Stretch is the part of a migration or a job that the figures describe, because it misses limits that the start
 	// of that work does not. It is nil if they describe the start.
 	Stretch *Stretch `json:"stretch,omitempty" seeds:"some"`
+	// CPUAfterMigration is the utilization of the busiest main thread after a projected migration, or 0.
+	CPUAfterMigration float64 `json:"cpu_after_migration,omitzero" seeds:"nonzero"`
 	// Projected lists the quantities of thresholds whose values are projected from such parts.
 	Projected []Quantity `json:"projected,omitempty" seeds:"some"`
 
@@ -272,13 +275,19 @@ type Strategy struct {
 	AsksForLess []string `json:"asks_for_less,omitempty"`
 }
 
+// A CPUUse is the utilization of one node's main thread.
+type CPUUse struct {
+	Node        string  `json:"node" seeds:"first"`
+	Utilization float64 `json:"utilization"`
+}
+
 // A Peak holds the measurements of the period in which a load with steps or a ramp is within 5% of its highest rate.
 type Peak struct {
 	Period     Period  `json:"period" seeds:"first"`
 	Offered    float64 `json:"offered_load"` // in operations per second, without the bursts of jobs
 	Throughput Mean    `json:"throughput"`
 	P99        Mean    `json:"p99_us"`
-	CPU        float64 `json:"cpu"` // utilization of the busiest main thread, while its node runs
+	CPU        float64 `json:"cpu"` // the metric cpu in that period
 }
 
 // Latency summarizes a latency distribution. Latency is measured from the time an

@@ -462,7 +462,9 @@ func (r NodeResource) Metrics() []metric.ID {
 	case BandwidthResource:
 		return []metric.ID{metric.NICUtilizationMax, metric.NICBaselineLoadMax}
 	}
-	return []metric.ID{metric.NodeUtilizationMax, metric.ReplicaUtilizationMax, metric.CPULimitUtilizationMax}
+	return []metric.ID{
+		metric.CPU, metric.NodeUtilizationMax, metric.ReplicaUtilizationMax, metric.CPULimitUtilizationMax,
+	}
 }
 
 // NodeResources lists all values of [NodeResource].

@@ -21,17 +21,41 @@ func (s *Strategy) BusiestNode() Node {
 	return slices.MaxFunc(s.Nodes, func(a, b Node) int { return cmp.Compare(a.Utilization, b.Utilization) })
 }
 
+// BusiestCPU returns the metric cpu: the highest mean of one node, over the run or over the settled period after the
+// last step or event. A result of version 1.0 lacks it, and gets the closest figure that it has.
+func (s *Strategy) BusiestCPU() CPUUse {
+	if s.CPU.Node != "" {
+		return s.CPU
+	}
+	var busiest CPUUse
+	if f := s.Accounting.Fault; f != nil {
+		busiest = CPUUse{f.BusiestAfter, f.CPUAfter}
+	}
+	for _, n := range s.Nodes {
+		if running := min(1, n.Utilization/(1-n.Down)); n.Down < 1 && running > busiest.Utilization {
+			busiest = CPUUse{n.ID, running}
+		}
+	}
+	return busiest
+}
+
+// HighestCPU returns the utilization of [Strategy.BusiestCPU], or that at the [Peak] if it is higher.
+func (s *Strategy) HighestCPU() float64 {
+	return max(s.BusiestCPU().Utilization, cmp.Or(s.Peak, new(Peak)).CPU)
+}
+
 // BusiestResource returns the name and the mean utilization of the busiest resource: a node's main thread, cores,
-// CPU limit or bandwidth, the clients, the proxy, or the consumers of a queue. If the load has a [Peak], the main
-// threads count with their utilization there.
+// CPU limit or bandwidth, the clients, the proxy, or the consumers of a queue. The main threads count with
+// [Strategy.HighestCPU].
 func (s *Strategy) BusiestResource() (name string, utilization float64) {
 	consider := func(resource string, u float64) {
 		if u > utilization {
 			name, utilization = resource, u
 		}
 	}
+	consider("CPU", s.BusiestCPU().Utilization)
 	for _, n := range s.Nodes {
-		consider("CPU", max(n.Utilization, n.Cores))
+		consider("CPU", n.Cores)
 		consider("CPU limit", n.Quota)
 		consider("bandwidth", max(n.NIC, n.BaselineLoad))
 	}
@@ -62,7 +86,7 @@ const (
 	FullUtilization = 0.98
 )
 
-// LacksHeadroom reports whether some resource is over 90% busy, on average or at the peak, so that a little
+// LacksHeadroom reports whether [Strategy.BusiestResource] is over 90% busy, so that a little
 // more load would saturate it. It returns false for a closed loop, which saturates something by design.
 func (s *Strategy) LacksHeadroom() bool {
 	return !s.IsClosedLoop() && s.Utilization() > HighUtilization

@@ -28,6 +28,15 @@ func (s *Strategy) Label(id string) string {
 	return id
 }
 
+// FinalLabel is like [Strategy.Label], but says so if the node has been promoted by the end of the run.
+func (s *Strategy) FinalLabel(id string) string {
+	isPromoted := func(n Node) bool { return n.ID == id && n.ReplicaOf != "" && n.Role == "primary" }
+	if s.Members == 0 && slices.ContainsFunc(s.Nodes, isPromoted) {
+		return "the new primary (formerly " + id + ")"
+	}
+	return s.Label(id)
+}
+
 // Describe lists the labels of some nodes, zones or other hosts, or counts them if there are many.
 func (s *Strategy) Describe(hosts []Ref) string {
 	const maxListed = 3

@@ -120,7 +120,7 @@ func (f *capacityFlags) setMaxCPU(value string) error {
 // limitsCPU reports whether the scenario has its own limit on the CPU of the busiest node.
 func limitsCPU(s *scenario.Scenario) bool {
 	return slices.ContainsFunc(s.SLO, func(l threshold.Threshold) bool {
-		return l.Quantity.Metric == metric.NodeUtilizationMax
+		return l.Quantity.Metric == metric.CPU || l.Quantity.Metric == metric.NodeUtilizationMax
 	})
 }
 

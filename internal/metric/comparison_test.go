@@ -13,7 +13,7 @@ var notCompared = map[string][]ID{
 		StaleCount, StaleAge, StaleAgeMax, LostKeys, CounterLost, ProxyConnections, ProxyUtilizationMean,
 		ClientConnections, FailoverRecovered, OutageSlotSeconds, OutageSlots, RecoveryTime, Misses, CacheHits,
 		CacheKeys, PubSubDelivered, PubSubP50, PubSubMax, PubSubLost, PubSubBacklog, OriginRate, OriginPeak, MemoryMax,
-		MemoryContainerMax, EvictedNeeded,
+		MemoryContainerMax, EvictedNeeded, CPU,
 		MemoryTimeToFull, MemoryNeeded, ListEvicted, OutputBuffersGrowing, QueueThroughput, QueueDepthMean,
 		QueueDepthMax, QueueWaitMean, QueueWaitP50, QueueWaitMax,
 	},

@@ -48,6 +48,8 @@ type Info struct {
 
 	// HigherIsBetter says that an objective on the metric is a lower bound, and a decrease is a regression.
 	HigherIsBetter bool
+	// TakesEitherBound says that an objective may be a lower bound as well as an upper one.
+	TakesEitherBound bool
 	// Compare applies if the metric is one of the [Compared] ones.
 	Compare Comparison
 
@@ -71,11 +73,12 @@ type Combination uint8
 
 // Values of Combination.
 const (
-	Worst    Combination = iota // it is that of the worst stretch
-	Averaged                    // likewise, unless its window is the work itself
-	Summed                      // it is a count that grows for as long as the work lasts
-	Final                       // it describes the state at the end
-	Recorded                    // the reported run has it, once it knows the projected time and totals
+	Worst     Combination = iota // it is that of the worst stretch
+	Averaged                     // likewise, unless its window is the work itself
+	Sustained                    // it is that of the worst stretch, apart from the brief, unusual ones
+	Summed                       // it is a count that grows for as long as the work lasts
+	Final                        // it describes the state at the end
+	Recorded                     // the reported run has it, once it knows the projected time and totals
 )
 
 // A Unit is a metric's unit of measurement, written as the suffix of its values.

@@ -133,6 +133,12 @@ var (
 var (
 	_ = heading("Nodes and network")
 
+	CPU = define(Info{
+		Name: "cpu", Label: "CPU of the busiest node",
+		Topic: AboutNodeCPU, Unit: Share, Span: Series, IsUtilization: true, Common: true, OverStretches: Sustained,
+		Description: "main-thread utilization of the busiest primary or replica, over the run or after the last " +
+			"step or event, whichever is higher",
+	})
 	NodeUtilization = define(Info{
 		Name: "node.utilization", Label: "CPU",
 		Topic: AboutNodeCPU, Unit: Share, Span: Counted, Selectors: byNode, RequiredSelector: "node",
@@ -730,7 +736,8 @@ var (
 	})
 	NodeSlots = define(Info{
 		Name: "node.slots", Label: "slots that a node owns at the end of the run",
-		Topic: AboutSlots, Selectors: byNode, RequiredSelector: "node",
+		TakesEitherBound: true,
+		Topic:            AboutSlots, Selectors: byNode, RequiredSelector: "node",
 		OverStretches: Final,
 	})
 	NodeSlotsMax = define(Info{
@@ -739,9 +746,11 @@ var (
 		OverStretches: Final,
 	})
 	NodeSlotsMin = define(Info{
-		Name: "node.slots.min", Label: "lowest number of slots owned by any primary at the end of the run",
-		Topic:         AboutSlots,
-		OverStretches: Final,
+		Name: "node.slots.min", Label: "fewest slots on a primary",
+		Description:      "lowest number of slots owned by any primary at the end of the run",
+		TakesEitherBound: true,
+		Topic:            AboutSlots,
+		OverStretches:    Final,
 	})
 	SlotsUncovered = define(Info{
 		Name: "slots.uncovered", Label: "slots that no node serves at the end of the run",

@@ -101,7 +101,7 @@ func (l *loader) objectives(extra []string) []threshold.Threshold {
 			c.add(one, expr, i, true)
 		}
 		if len(c.parsed) > before && !c.parsed[before].IsObjective() {
-			c.fail(one, `%q is not an objective. Write a fixed limit, such as "p99 < 5ms" or "hit_rate > 95%%"`, expr)
+			c.fail(one, "%q is not an objective. %s", expr, c.parsed[before].ObjectiveHint())
 		}
 	}
 	return c.parsed

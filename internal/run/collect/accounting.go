@@ -166,34 +166,24 @@ func (r *Run) faultsAt(events []int, at sim.Time) (found []int) {
 }
 
 // faultStory summarizes what the faults of the run did. It returns nil if there were none.
-func (r *Run) faultStory(nodes []result.Node) *result.Fault {
+func (r *Run) faultStory() *result.Fault {
 	events, hit := r.faults()
 	if len(events) == 0 {
 		return nil
 	}
 	times, outages := r.cl.Timeline.StartTimes, r.outages()
-	start, end := times[events[0]], times[events[len(events)-1]]
+	start := times[events[0]]
 	first := r.faultsAt(events, start)
 	f := &result.Fault{Trigger: r.trigger(first...), Others: len(events) - len(first), Nodes: len(hit),
 		LostWrites: float64(r.cl.LostWrites()), Unflushed: float64(r.cl.Buffered.Lost())}
 	r.describeOutages(f, events, outages)
-	if len(outages) > 0 {
-		end = max(end, outages[len(outages)-1].to)
-	}
 	for _, e := range r.cl.Timeline.Events {
 		isFailover := e.Kind == wire.EventBecamePrimary && e.About != slots.None && e.About != e.Node
 		f.Failovers += indicator(isFailover && start <= e.At && e.At <= r.cl.Span.To)
 	}
 	f.Unprotected, f.RestartAddress = r.unprotectedPrimaries(), r.restartAddress()
-	const minBuckets = 2
-	after := int(time.Duration(max(end, r.cl.Span.From))/r.cl.Span.Bucket) + 1
-	if after+minBuckets <= r.cl.Span.Buckets() {
-		after += (r.cl.Span.Buckets() - after) / 2 // give backlogs time to drain
-		for i := range nodes {
-			if cpu := mean(nodes[i].CPU[after:]); cpu > f.CPUAfter && nodes[i].Commands > 0 {
-				f.CPUAfter, f.BusiestAfter = min(1, cpu), nodes[i].ID
-			}
-		}
+	if node, cpu := r.FinalCPU(); f.Recovered && cpu > 0 && r.nodes.commands(node) > 0 {
+		f.CPUAfter, f.BusiestAfter = cpu, r.cl.NodeName(node)
 	}
 	return f
 }

@@ -102,6 +102,11 @@ var evaluations = map[metric.ID]evaluation{
 	},
 
 	// Nodes and network.
+	metric.CPU: {
+		value:       highestCPU(cpuReading.value),
+		windowValue: highestCPU(cpuReading.value),
+		atMost:      highestCPU(cpuReading.settledMean),
+	},
 	metric.NodeUtilization: {value: func(q *query) float64 { return q.nodes.utilization(q.node) }},
 	metric.NodeUtilizationMax: {value: func(q *query) float64 {
 		return largest(q.owners.eachPrimary(q.nodes.utilization))

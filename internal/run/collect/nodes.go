@@ -38,23 +38,30 @@ func (ns *nodeStats) utilization(i int) float64 {
 	return ns.counters(i).Busy.Seconds() / ns.seconds()
 }
 
-// downShare returns the share of the given interval in which node i is dead, from 0 to 1.
-func (ns *nodeStats) downShare(i int, from, to sim.Time) float64 {
-	var down time.Duration
-	isDown := false
+// downtime returns the periods in which node i is dead. The result is not nil.
+func (ns *nodeStats) downtime(i int) Window {
+	down, isDown := Window{}, false
 	for _, e := range ns.cl.Timeline.Events {
-		rest := to.Sub(min(max(e.At, from), to))
 		switch {
 		case int(e.Node) != i:
 		case !isDown && (e.Kind == wire.EventKill || e.Kind == wire.EventHostCrash):
 			isDown = true
-			down += rest
+			down = append(down, Interval{e.At, sim.Never})
 		case isDown && e.Kind == wire.EventRestart:
 			isDown = false
-			down -= rest
+			down[len(down)-1].To = e.At
 		}
 	}
-	return ratio(down.Seconds(), to.Sub(from).Seconds())
+	return down
+}
+
+// downShare returns the share of the window in which node i is dead, from 0 to 1.
+func (ns *nodeStats) downShare(i int) float64 {
+	var down time.Duration
+	for _, in := range ns.downtime(i) {
+		down += ns.window.Overlap(in.From, in.To)
+	}
+	return ratio(down.Seconds(), ns.seconds())
 }
 
 // nicUtilization returns the utilization of node i's NIC in the busier direction.

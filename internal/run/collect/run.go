@@ -40,6 +40,7 @@ type Run struct {
 
 	workloadOf map[int]int    // index of the workload for each number in an operation's ID
 	work       map[int][]Work // cached results of Work
+	cpuStats   *cpuStats      // cached result of cpu
 
 	Diagnostics []result.Diagnostic // what the metric "findings" counts; the caller sets it
 	Window      Window              // nil, except in the result of [Run.Within]

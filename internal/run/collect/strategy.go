@@ -26,6 +26,7 @@ func (r *Run) Strategy() *result.Strategy {
 		Latency: summarizeLatency(r.clients.all.latency),
 		Errors:  result.Errors{Kinds: errorKinds(&r.clients.all)},
 		Nodes:   r.nodeResults(),
+		CPU:     r.BusiestCPU(),
 		Slots:   result.Slots{Hottest: r.hottestSlots()},
 		Client: result.Client{
 			Processes:  c.Client.Processes,
@@ -48,7 +49,7 @@ func (r *Run) Strategy() *result.Strategy {
 	if c.Topology.Distribution.IsGrid() {
 		s.Members = c.Placement.Machines
 	}
-	s.Accounting = result.Accounting{Events: r.eventRecords(), Fault: r.faultStory(s.Nodes)}
+	s.Accounting = result.Accounting{Events: r.eventRecords(), Fault: r.faultStory()}
 	r.completeSeries(s)
 	s.Breakdown.Slowest = breakdown(r.clients.all.latency.Slowest(0.99))
 	if len(r.cl.Timeline.Events) > 0 {
@@ -115,17 +116,7 @@ func (r *Run) Peak(w result.Window) *result.Peak {
 			peak.Offered += r.Value(result.Quantity{Metric: metric.OfferedLoad, Selector: selector, Window: w})
 		}
 	}
-	bucket := r.cl.Span.Bucket
-	first, end := int((w.From+bucket-1)/bucket), int(w.To/bucket)
-	if first >= end { // The window contains no whole bucket.
-		first = int((w.From + w.To) / 2 / bucket)
-		end = first + 1
-	}
-	for i := range r.cl.Nodes {
-		busy := mean(bucketShares(r.cl, r.nodes.usage(i).Series)[first:end])
-		down := r.nodes.downShare(i, sim.Time(first)*sim.Time(bucket), sim.Time(end)*sim.Time(bucket))
-		peak.CPU = max(peak.CPU, min(1, ratio(busy, 1-down)))
-	}
+	_, peak.CPU = r.cpu().busiest(sim.Window{From: sim.Time(w.From), To: sim.Time(w.To)}, cpuReading.value)
 	return peak
 }
 
@@ -238,7 +229,7 @@ func (r *Run) nodeResults() []result.Node {
 		usage := r.nodes.usage(i)
 		n := result.Node{
 			ID: r.cl.NodeName(i), Role: role(r.cl, i), Utilization: r.nodes.utilization(i),
-			Down:        r.nodes.downShare(i, r.cl.Span.From, r.cl.Span.To),
+			Down:        r.nodes.downShare(i),
 			Commands:    r.nodes.commands(i) / MeasuredSeconds(r.cl),
 			SocketReads: float64(usage.QueryReads) / MeasuredSeconds(r.cl),
 			QueueMean:   usage.ResidenceTime.Seconds() / MeasuredSeconds(r.cl),

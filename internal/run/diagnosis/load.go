@@ -243,10 +243,10 @@ func (t *thread) peers() (all []int) {
 }
 
 // utilizationOf returns the utilization of node i during the thread's longest busy period, or during the
-// whole run if the profile covers that.
+// whole run or window if the profile covers that.
 func (t *thread) utilizationOf(i int) float64 {
 	if t.periods == nil {
-		return t.s.Nodes[i].Utilization
+		return t.Utilization(i)
 	}
 	period, width := t.longestPeriod(), t.cl.Span.Bucket
 	series := t.s.Nodes[i].CPU
@@ -264,11 +264,13 @@ func (t *thread) utilizationOf(i int) float64 {
 // difference in load.
 func (t *thread) equals() []int {
 	const tolerance = 0.15
+	// The commands are those of the whole run, and say little about a part of it.
+	isPartial := t.Window != nil && t.periods == nil || t.inheritedReads() != nil
 	return slices.DeleteFunc(t.peers(), func(i int) bool {
 		use := t.utilizationOf(i)
 		own := t.utilizationOf(t.node)
 		commands := t.s.Nodes[i].Commands / t.s.Nodes[t.node].Commands
-		hasLessLoad := commands < 1-slight && (use < (1-tolerance)*own || commands < 1-notable)
+		hasLessLoad := (isPartial || commands < 1-slight) && (use < (1-tolerance)*own || commands < 1-notable)
 		// A saturated peer is as busy as it can be, however few commands it gets through.
 		return use < saturated && hasLessLoad || use < loaded*own
 	})
@@ -294,7 +296,7 @@ func (t *thread) othersBusy() float64 {
 	peers, sum := t.peers(), 0.0
 	for _, i := range peers {
 		if i != t.node {
-			sum += t.s.Nodes[i].Utilization
+			sum += t.Utilization(i)
 		}
 	}
 	return fraction(sum, float64(len(peers)-1))
@@ -380,11 +382,14 @@ func detectLoad(p *pass) {
 	least = min(0.99, math.Floor(100*least)/100) // The message says "or more", so it must not be rounded up.
 	switch busy := say("at %s CPU or more%s", percent(result.Utilization, least), t.whenLongest()); {
 	case len(peers) == 1, t.ioBound:
-		f.add(true, "%s %s", p.name(t.node), t.state())
+		f.add(true, "%s %s", t.label(), t.state())
 	case len(equals) == len(peers):
 		f.add(true, "all %s %s", count("nodes", len(peers), role), busy)
 	default:
 		f.add(true, "%s of the %s %s", len(equals), count("nodes", len(peers), role), busy)
+	}
+	if inherited := t.inheritedReads(); inherited != nil {
+		f.add(true, ", and %s %s", either(len(peers) == 1, "it", t.label()), inherited)
 	}
 	f.delay, f.reach = p.everyThread(), nil
 	f.Subjects = append(f.Subjects, p.senders(t.inside, workTime)...)
@@ -419,12 +424,49 @@ func detectImbalance(p *pass) {
 		return
 	}
 	senders := p.senders(t.inside, workTime)
-	f := t.conclude(1, nil, "%s is %s", p.name(t.node), t.state()).
-		add(t.overMean() > 1+slight, " and executes %s the mean number of commands", times("over_mean", t.overMean())).
-		add(len(senders) > 0, ", mostly for %s", list(senders, "workload")).
-		add(true, ", but no key, slot or command stands out").readsOnReplicas(t)
+	f := t.conclude(1, nil, "%s is %s", t.label(), t.state())
+	if inherited := t.inheritedReads(); inherited != nil {
+		f.add(true, ", because it %s", inherited)
+	} else {
+		over := t.overMean()
+		f.add(over > 1+slight, " and executes %s the mean number of commands", times("over_mean", over)).
+			add(len(senders) > 0, ", mostly for %s", list(senders, "workload")).
+			add(true, ", but no key, slot or command stands out")
+	}
+	f.readsOnReplicas(t)
 	f.Subjects, f.delay = append(f.Subjects, senders...), p.everyThread()
 	f.reach = nil
+}
+
+// inheritedReads returns a predicate such as "also serves reads that primary 0 used to serve". It returns nil unless
+// the thread's shard reads from replicas, and has lost one of its readers by the profiled time.
+func (t *thread) inheritedReads() phrase {
+	at := t.end() - 1
+	if len(t.periods) > 0 { // The backlog may outlast the node's absence.
+		period := t.longestPeriod()
+		at = period.From.Add(period.Length() / 2)
+	}
+	shard, _ := t.cl.Shape.ShardOf(t.node)
+	var lost []result.Ref
+	var lacksNode bool
+	var onReplicas uint64
+	for i := range t.cl.Nodes {
+		if own, _ := t.cl.Shape.ShardOf(i); own != shard {
+			continue
+		}
+		onReplicas += t.usage(i).ReplicaCommands
+		isAbsent, cpu := t.IsAbsent(i, at), t.s.Nodes[i].CPU
+		lacksNode = lacksNode || isAbsent
+		// After a failover, clients may also stop reading from a node that is still running.
+		isShunned := t.utilizationOf(i) < cpu[min(t.s.Series.FirstMeasured, len(cpu)-1)]/2
+		if i != t.node && slices.Max(t.usage(i).Lookups[:]) > 0 && (isAbsent || isShunned) {
+			lost = append(lost, t.nodeRef(i))
+		}
+	}
+	if !lacksNode || lost == nil || onReplicas == 0 {
+		return nil
+	}
+	return say("also serves reads that %s used to serve", list(lost, "node"))
 }
 
 // readsOnReplicas names the read policy if it sends the load to a replica.

@@ -179,7 +179,7 @@ func Detect(run *collect.Run, s *result.Strategy, slos []result.Condition) {
 		if separate || c.Quantity.Metric == metric.Findings || !c.IsExceededBy(run.Value(c.Quantity)) {
 			continue
 		}
-		scope := result.Quantity{Window: c.Quantity.Window, OutsideOutages: c.Quantity.OutsideOutages}
+		scope := result.Quantity{Window: run.DecidingWindow(c.Quantity), OutsideOutages: c.Quantity.OutsideOutages}
 		i := slices.IndexFunc(scopes, scope.Equal)
 		if i < 0 {
 			i = len(scopes)

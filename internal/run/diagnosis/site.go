@@ -25,6 +25,9 @@ func (p *pass) site(q result.Quantity) (at []result.Ref) {
 	}
 	utilization := func(n *result.Node) float64 { return n.Utilization }
 	switch q.Metric {
+	case metric.CPU:
+		values := p.CPUByNode(q)
+		return p.highestNodes(func(i int) float64 { return values[i] })
 	case metric.NodeUtilizationMax, metric.NodeUtilizationMean:
 		return busiest(true, utilization)
 	case metric.ReplicaUtilizationMax, metric.ReplicaUtilizationMean:

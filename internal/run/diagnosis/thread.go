@@ -487,16 +487,16 @@ func (t *thread) blame(weight float64, match func(*work) bool, subjects []result
 	f := t.conclude(weight, subjects, "%s", culprit)
 	f.threads, f.blocks, f.amount = 1, blocks, amount
 	if blocks {
-		f.add(true, " blocks %s for up to %s", t.name(t.node), longest(piece))
+		f.add(true, " blocks %s for up to %s", t.label(), longest(piece))
 		if len(t.periods) == 1 && !isCommand {
 			f.add(true, " at %s", instant("from", start))
 		}
 	} else if t.atQuota {
 		f.add(true, " takes %s of the CPU time of %s, which is at its CPU limit",
-			percent(result.Share, t.part(match)), t.name(t.node))
+			percent(result.Share, t.part(match)), t.label())
 	} else {
 		f.add(true, " takes %s of the busy time of %s, which is %s",
-			percent(result.Share, t.part(match)), t.name(t.node), t.state())
+			percent(result.Share, t.part(match)), t.label(), t.state())
 	}
 	return f
 }
@@ -594,6 +594,25 @@ func (p *pass) nearLimit() result.Severity {
 		return result.Minor
 	}
 	return result.Warning
+}
+
+// label names the thread's node by the role that it has in the profiled time.
+func (t *thread) label() string {
+	if t.isPrimaryAt(t.node, t.end()) {
+		return t.s.FinalLabel(t.cl.NodeName(t.node))
+	}
+	return t.name(t.node)
+}
+
+// end returns the end of the profiled time.
+func (t *thread) end() sim.Time {
+	switch {
+	case len(t.periods) > 0:
+		return t.longestPeriod().To
+	case len(t.Window) > 0:
+		return t.Window[len(t.Window)-1].To
+	}
+	return t.cl.Span.To
 }
 
 // state says how busy the thread is, and when.

@@ -152,14 +152,10 @@ func forkMemory(e *Evidence, _ *Limit) []Finding {
 // lacksHeadroomAt reports whether some node would have no headroom at the given share of its speed. Slower
 // nodes do not change a miss, so that counts only if a node has no headroom as it is.
 func (e *Evidence) lacksHeadroomAt(speed float64) bool {
-	cpu := e.Outcome.BusiestNode().Utilization
-	if peak := e.Outcome.Peak; peak != nil {
-		cpu = max(cpu, peak.CPU)
-	}
 	if slices.ContainsFunc(e.Limits, func(l Limit) bool { return l.Verdict == result.Fail }) {
 		speed = 1
 	}
-	return cpu > speed*result.HighUtilization
+	return e.Outcome.HighestCPU() > speed*result.HighUtilization
 }
 
 func estimatedSpeed(e *Evidence, _ *Limit) []Finding {

@@ -287,6 +287,9 @@ func lowerBounds(_ *Evidence, l *Limit) []Finding {
 		f.Remedy = "add memory, give those keys no TTL under a volatile-* policy, " +
 			"or raise the limit on evicted_keys.needed to their count"
 	}
+	if l.Caps(metric.CPU) {
+		f.Remedy = "raise duration, so that the run goes on for longer after its last step or event"
+	}
 	return findIf(l.AtLeast && l.Verdict == result.Inconclusive, f)
 }
 

@@ -54,6 +54,7 @@ type projector struct {
 	longest   time.Duration           // of the projected times
 	reached   []string                // the events that a last stretch has completed
 	misplaced *[]result.MisplacedKeys // after a migration; its other stretches end with a slot half moved
+	finalCPU  float64                 // after a migration
 
 	operations, events uint64 // of all runs
 }
@@ -63,7 +64,8 @@ type reading struct {
 	*stretch.Stretch                                // nil for the first run
 	values           []float64                      // of projector.judged; NaN if the stretch has no bearing on one
 	latencies        map[int]*clientstats.Histogram // behind those values that are percentiles over the work
-	length           time.Duration                  // for which the work has gone on
+	cpu              result.CPUUse
+	length           time.Duration // for which the work has gone on
 }
 
 // project simulates the stretches of the work that first leaves unfinished, if there is any.
@@ -243,11 +245,14 @@ func (p *projector) read(ctx context.Context, m measured, s *stretch.Stretch) (r
 			if s != nil {
 				values[i] = math.NaN()
 			}
+		case how == metric.Sustained && isUnusual(s):
+			values[i] = math.NaN()
 		case !isLast && (extent == collect.BeginsLater || isAboutEnd):
 			values[i] = math.NaN()
 		}
 	}
-	return reading{Stretch: s, values: values, latencies: latencies, length: spec.strategy.Settings.Duration}, err
+	return reading{Stretch: s, values: values, latencies: latencies, cpu: m.BusiestCPU(),
+		length: spec.strategy.Settings.Duration}, err
 }
 
 // misses returns the number of limits on judged quantity i that the given value exceeds.
@@ -284,6 +289,7 @@ func (p *projector) keep(m measured, r reading, isShort bool) {
 	if r.Part == result.LastPart {
 		if r.Of.Kind == result.EventRef {
 			p.misplaced = new(m.Strategy().MisplacedKeys)
+			_, p.finalCPU = m.FinalCPU()
 		}
 		for i, e := range m.Cluster().Config.Events {
 			if m.WhyIncomplete(i) == "" {

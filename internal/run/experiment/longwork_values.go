@@ -30,6 +30,10 @@ func (p *projector) apply(out *sample) (ranges []doubt.Projection) {
 	if p.misplaced != nil {
 		out.MisplacedKeys = *p.misplaced
 	}
+	out.CPU = p.busiestCPU()
+	if p.longest > 0 {
+		out.CPUAfterMigration = p.finalCPU
+	}
 	out.operations, out.events = p.operations, p.events
 	out.Diagnostics = slices.DeleteFunc(out.Diagnostics, func(d result.Diagnostic) bool {
 		return d.Rule == rule.MissedEvent && slices.Contains(p.reached, d.Subjects[0].Name)
@@ -58,6 +62,21 @@ func (p *projector) apply(out *sample) (ranges []doubt.Projection) {
 		}
 	}
 	return ranges
+}
+
+// busiestCPU returns [metric.CPU] for the whole work, which reports show even without a limit on it.
+func (p *projector) busiestCPU() (busiest result.CPUUse) {
+	for _, r := range p.readings {
+		if !isUnusual(r.Stretch) && r.cpu.Utilization > busiest.Utilization {
+			busiest = r.cpu
+		}
+	}
+	return busiest
+}
+
+// isUnusual reports whether s, which is nil for the first run, was chosen for being unlike the rest of the work.
+func isUnusual(s *stretch.Stretch) bool {
+	return s != nil && s.Part != result.TypicalPart && s.Part != result.LastPart
 }
 
 // worstValue returns the worst reading of judged quantity i. The value of the reported run takes the place of its
@@ -119,7 +138,7 @@ func (p *projector) average(i int, worst float64) float64 {
 	for _, r := range p.readings {
 		switch {
 		case !text.Finite(r.values[i]):
-		case r.Stretch != nil && r.Part != result.TypicalPart && r.Part != result.LastPart:
+		case isUnusual(r.Stretch):
 			values = append(values, r.values[i])
 		default:
 			ordinary = append(ordinary, r)

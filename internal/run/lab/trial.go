@@ -286,6 +286,7 @@ func (t *Trial) Check(s *result.Strategy) *result.Check {
 		Throughput: s.Throughput.Mean,
 		P99:        result.Number(s.Latency.P99.Mean),
 		ErrorRate:  s.Errors.Rate,
+		CPU:        s.BusiestCPU().Utilization,
 		Memory:     s.Cost.MemoryNeeded,
 		Machines:   s.Cost.Machines,
 		Monthly:    s.Cost.Monthly,
@@ -295,7 +296,7 @@ func (t *Trial) Check(s *result.Strategy) *result.Check {
 		c.P99 = result.Number(math.NaN())
 	}
 	for _, n := range s.Nodes {
-		c.CPU = max(c.CPU, n.Utilization, n.Quota)
+		c.CPU = max(c.CPU, n.Quota)
 		c.Network = max(c.Network, n.NIC, n.BaselineLoad)
 	}
 	if needed := t.neededTime(); t.kind == result.NormalRun && needed > t.forecast.Duration {

@@ -69,7 +69,7 @@ func Measure(s *result.Strategy, key result.MetricKey) float64 {
 func measureSeeds(s *result.Strategy, key result.MetricKey) []float64 {
 	switch key.ID {
 	case metric.BusiestNode:
-		return []float64{highest(s, func(n result.Node) float64 { return n.Utilization })}
+		return []float64{s.BusiestCPU().Utilization}
 	case metric.LongestStall:
 		return []float64{longestStall(s)}
 	case metric.LongestBusy:

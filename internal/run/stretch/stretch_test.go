@@ -83,6 +83,24 @@ workload.w = { kind = "keys", keys = "k:%d", count = 200_000, rate = "1k/s" }
 event.grow = { at = "1s", do = "scale-out", node = "added 0", batch_size = 100 }
 `
 
+// Two primaries at 40% CPU become one at 80%. The pauses keep the migration itself cheap.
+func TestCPUAfterDrain(t *testing.T) {
+	const drain = `duration = "4s"
+cluster.primaries = 2
+node.costs = { profile = "round-100k", speed = 0.1 }
+workload.w = { kind = "keys", keys = "k:%d", count = 50_000, rate = "8k/s", mix = { get = 1 } }
+event.shrink = { at = "2s", do = "drain", node = "primary 1", pause = "100ms" }
+`
+	s := run(t, drain)
+	if cpu := s.BusiestCPU().Utilization; math.Abs(cpu-0.8) > 0.03 || math.Abs(s.CPUAfterMigration-0.8) > 0.03 {
+		t.Errorf("the busiest CPU is %.2f, and %.2f afterward, want 0.8", cpu, s.CPUAfterMigration)
+	}
+	s = run(t, drain+`slo = ["cpu < 75%", "cpu after migration-done for 1s < 75%", "cpu < 85%"]`)
+	if len(s.SLO.With(result.Fail)) != 2 || len(s.SLO.With(result.Inconclusive)) > 0 {
+		t.Errorf("got %+v, want misses of the two limits of 75%%", s.SLO.Thresholds)
+	}
+}
+
 func TestResharding(t *testing.T) {
 	const drain = "event.grow.do=drain;event.grow.node=primary 2;"
 	checkAll(t, scaleOut, []workCase{

@@ -12,7 +12,7 @@ import (
 
 // metricHints maps commonly used wrong names to the metrics that the user probably meant.
 var metricHints = schema.ExpandHints(map[string]string{
-	"cpu cpu.max cpu_usage utilization":          oneOf(metric.NodeUtilizationMax),
+	"busiest_cpu cpu.max cpu_usage utilization":  oneOf(metric.CPU),
 	"qps rps tps ops ops_per_sec rate":           oneOf(metric.Throughput, metric.OfferedLoad),
 	"latency rtt response_time latency.p99":      oneOf(metric.P99, metric.P50, metric.MeanLatency),
 	"avg average":                                oneOf(metric.MeanLatency),

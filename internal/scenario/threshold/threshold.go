@@ -92,10 +92,23 @@ func (t *Threshold) IsObjective() bool {
 	if t.Reference != nil || t.EachSeed && t.SeedsHigh < 1 {
 		return false
 	}
-	if t.Quantity.Metric.Info().HigherIsBetter {
+	info := t.Quantity.Metric.Info()
+	if info.HigherIsBetter {
 		return t.Op.IsGreater()
 	}
-	return t.IsUpperBound()
+	return t.IsUpperBound() || info.TakesEitherBound && t.Op.IsGreater()
+}
+
+// ObjectiveHint says what to write in an SLO instead of t, which is not an objective.
+func (t *Threshold) ObjectiveHint() string {
+	const format = "In an SLO, %s takes only %s. To check the opposite, use [assertions]"
+	switch info := t.Quantity.Metric.Info(); {
+	case info.HigherIsBetter && t.Op.IsLess():
+		return fmt.Sprintf(format, info.Name, "a lower limit, with > or >=")
+	case !info.HigherIsBetter && !info.TakesEitherBound && t.Op.IsGreater():
+		return fmt.Sprintf(format, info.Name, "an upper limit, with < or <=")
+	}
+	return `Write a fixed limit, such as "p99 < 5ms" or "hit_rate > 95%"`
 }
 
 // checkTrivial returns an error if t always passes or always fails, given that no

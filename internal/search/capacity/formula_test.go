@@ -61,6 +61,7 @@ func (f formula) simulate(_ context.Context, s *scenario.Scenario, _ experiment.
 	}
 	values := map[metric.ID]float64{
 		metric.P99: latency, metric.Throughput: served, metric.NodeUtilizationMax: utilization,
+		metric.CPU: utilization,
 	}
 	if out.Overloaded {
 		values[metric.Overloaded] = 1
@@ -110,7 +111,7 @@ func TestMaxThroughputOfFormula(t *testing.T) {
 		{"from far below", formula{}, overload, Query{Load: 0.01}, 4, overload},
 		{"from far above", formula{}, overload, Query{Load: 50}, 4, overload},
 		{"latency", formula{}, "p99 < 225us", Query{}, 2.4, "p99 < 225us"},
-		{"headroom", formula{}, overload, Query{Headroom: Headroom{CPU: 0.5}}, 2, "node.utilization.max <= 50%"},
+		{"headroom", formula{}, overload, Query{Headroom: Headroom{CPU: 0.5}}, 2, "cpu <= 50%"},
 		{"short runs are optimistic", formula{extra: inPlainRuns(0.1)}, latency, Query{}, 0.4, latency},
 	} {
 		t.Run(test.name, func(t *testing.T) {

@@ -62,7 +62,7 @@ func TestSizeGivesUpEarly(t *testing.T) {
 		set        []string
 		limit, key string
 	}{
-		{[]string{"workload.w.count=1", "workload.w.rate=85k/s"}, "node.utilization.max <= 70%", "k:0"},
+		{[]string{"workload.w.count=1", "workload.w.rate=85k/s"}, "cpu <= 70%", "k:0"},
 		{[]string{"workload.w.count=1000", "workload.w.rate=50k/s", "slo=p50 < 50us"}, "p50 < 50us", ""},
 		{
 			[]string{"workload.w.count=1", "workload.w.rate=10k/s", "workload.w.value_size=50KB",

@@ -19,8 +19,7 @@ func withHeadroom(t lab.Trial, h Headroom) lab.Trial {
 			t.Limits = append(t.Limits, lab.AtMost(id, share))
 		}
 	}
-	add(true, metric.NodeUtilizationMax, h.CPU)
-	add(s.ReadsFromReplicas() && s.Cluster.Replicas.Max() > 0, metric.ReplicaUtilizationMax, h.CPU)
+	add(true, metric.CPU, h.CPU)
 	add(s.Node.CPULimit > 0, metric.CPULimitUtilizationMax, h.CPU)
 	add(s.Node.Maxmemory > 0, metric.MemoryNeeded, h.Memory)
 	canBurst := s.Network.NodeBurst.Bandwidth > 0 // The utilization is then relative to the burst bandwidth.

@@ -20,7 +20,7 @@ function verdictLabel(verdict, run) {
 const SWEEP_METRICS = [
   {
     title: "Busiest node's CPU",
-    value: (run) => ({ mean: run.busiestNode().utilization }),
+    value: (run) => ({ mean: (run.strategy.busiest_cpu ?? run.busiestNode()).utilization }),
     format: formatPercent,
   },
   { title: "Error rate", value: (run) => ({ mean: run.strategy.errors.rate }), format: formatPercent },
