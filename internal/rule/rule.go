@@ -91,6 +91,7 @@ var (
 	SlowCommand       = declare("slow-command", resource.NodeCPU)
 	RateLimit         = declare("rate-limit")
 	SlowJob           = declare("slow-job", resource.JobTime)
+	FailedMigration   = declare("failed-migration", resource.Resharding)
 	SlowMigration     = declare("slow-migration", resource.Resharding)
 	SlowNetwork       = declare("slow-network", resource.NetworkLatency)
 	SlowReader        = declare("slow-reader", resource.OutputBuffers)

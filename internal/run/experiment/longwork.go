@@ -74,7 +74,8 @@ type reading struct {
 	*stretch.Stretch                                // nil for the first run
 	values           []float64                      // of projector.judged; NaN if the stretch has no bearing on one
 	latencies        map[int]*clientstats.Histogram // behind those values that are percentiles over the work
-	length           time.Duration                  // for which the work has gone on
+	cpu              result.CPUUse
+	length           time.Duration // for which the work has gone on
 }
 
 // project simulates the stretches of the work that first leaves unfinished, if there is any.
@@ -283,11 +284,14 @@ func (p *projector) read(ctx context.Context, m measured, s *stretch.Stretch) (r
 			if s != nil {
 				values[i] = math.NaN()
 			}
+		case how == metric.Sustained && isUnusual(s):
+			values[i] = math.NaN()
 		case !isLast && (extent == collect.BeginsLater || isAboutEnd):
 			values[i] = math.NaN()
 		}
 	}
-	return reading{Stretch: s, values: values, latencies: latencies, length: spec.strategy.Settings.Duration}, err
+	return reading{Stretch: s, values: values, latencies: latencies, cpu: m.BusiestCPU(),
+		length: spec.strategy.Settings.Duration}, err
 }
 
 // misses returns the number of limits on judged quantity i that the given value exceeds.
@@ -324,6 +328,7 @@ func (p *projector) keep(m measured, r reading, isShort bool) {
 	if r.Part == result.LastPart {
 		end := ending{r.Of, m.Strategy(), m.spec.comparedValues(m.Run, nil)}
 		end.Diagnostics = m.Diagnostics
+		_, end.CPUAfterMigration = m.FinalCPU()
 		p.endings = append(p.endings, end)
 		for i, e := range m.Cluster().Config.Events {
 			if m.WhyIncomplete(i) == "" {

@@ -30,6 +30,7 @@ func (p *projector) apply(out *sample) (ranges []doubt.Projection) {
 	for _, end := range p.endings {
 		end.addTo(out)
 	}
+	out.CPU = p.busiestCPU()
 	out.operations, out.events = p.operations, p.events
 	out.Diagnostics = slices.DeleteFunc(out.Diagnostics, func(d result.Diagnostic) bool {
 		return d.Rule == rule.MissedEvent && slices.Contains(p.reached, d.Subjects[0].Name)
@@ -62,8 +63,11 @@ func (p *projector) apply(out *sample) (ranges []doubt.Projection) {
 
 // addTo gives out the state that the work leaves behind, and any shortage of memory that only shows by then.
 func (e ending) addTo(out *sample) {
-	if e.of.Kind == result.EventRef { // The other stretches end with a slot half moved.
-		out.MisplacedKeys = e.MisplacedKeys
+	if e.of.Kind == result.EventRef {
+		out.MisplacedKeys = e.MisplacedKeys // The other stretches end with a slot half moved.
+		if out.HasProjectedMigration() {
+			out.CPUAfterMigration = e.CPUAfterMigration
+		}
 	}
 	out.Cost.Evicted = max(out.Cost.Evicted, e.Cost.Evicted)
 	for _, d := range e.Diagnostics {
@@ -80,6 +84,21 @@ func (e ending) addTo(out *sample) {
 			compared[q.Key()] = value
 		}
 	}
+}
+
+// busiestCPU returns [metric.CPU] for the whole work, which reports show even without a limit on it.
+func (p *projector) busiestCPU() (busiest result.CPUUse) {
+	for _, r := range p.readings {
+		if !isUnusual(r.Stretch) && r.cpu.Utilization > busiest.Utilization {
+			busiest = r.cpu
+		}
+	}
+	return busiest
+}
+
+// isUnusual reports whether s, which is nil for the first run, was chosen for being unlike the rest of the work.
+func isUnusual(s *stretch.Stretch) bool {
+	return s != nil && s.Part != result.TypicalPart && s.Part != result.LastPart
 }
 
 // worstValue returns the worst reading of judged quantity i. The value of the reported run takes the place of its
@@ -141,7 +160,7 @@ func (p *projector) average(i int, worst float64) float64 {
 	for _, r := range p.readings {
 		switch {
 		case !text.Finite(r.values[i]):
-		case r.Stretch != nil && r.Part != result.TypicalPart && r.Part != result.LastPart:
+		case isUnusual(r.Stretch):
 			values = append(values, r.values[i])
 		default:
 			ordinary = append(ordinary, r)
