@@ -253,9 +253,6 @@ func randomWorkload(d *rng, table string) draft {
 			"tags.count", "tags.template", "tags.per_primary", "block_timeout",
 		}
 		excluded = append(excluded, drawn...)
-		if kind.Accepts("rate") { // A further draw would change the scenarios of the published seeds.
-			excluded = append(excluded, "rate_limit")
-		}
 		if (s.Only == nil || slices.Contains(s.Only, string(kind))) && !slices.Contains(excluded, key) && d.oneIn(12) {
 			all = all.withRandomValue(d, table, key, &s)
 		}
@@ -486,7 +483,7 @@ func randomThresholds(d *rng) draft {
 	var all draft
 	for _, id := range metric.All() {
 		m := id.Info()
-		if m.RequiredSelector != "" || id == metric.RateLimited || !d.oneIn(10) {
+		if m.RequiredSelector != "" || !d.oneIn(10) {
 			continue
 		}
 		limit := map[metric.Unit]string{metric.Micros: "12.345ms", metric.Share: "12.345%",
