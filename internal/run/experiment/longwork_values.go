@@ -26,6 +26,11 @@ func (p *projector) apply(out *sample) (ranges []doubt.Projection) {
 	}
 	if p.worst.Stretch != nil {
 		out.Stretch = &p.worst.Stretch.Stretch
+		for _, d := range p.first.Diagnostics { // The start has causes of its own, such as a fault.
+			if len(d.SLOs) > 0 && out.Diagnostic(result.Minor, d.Rule) == nil {
+				out.Diagnostics = append(out.Diagnostics, d)
+			}
+		}
 	}
 	for _, end := range p.endings {
 		end.addTo(out)

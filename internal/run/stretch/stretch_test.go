@@ -97,6 +97,17 @@ func TestPassShowsTheHarmAtTheEnd(t *testing.T) {
 	}
 }
 
+func TestLaterMissKeepsTheCauseOfAnEarlierOne(t *testing.T) {
+	s := workCase{
+		text:    `event.stall = { at = "2s", do = "stall", node = "primary 1", block_time = "200ms" }`,
+		set:     evictingDrain + "slo=['max < 100ms', 'evicted_keys == 0']",
+		verdict: result.Fail, shown: result.FullTargetPart,
+	}.check(t, scaleOut)
+	if d := s.Diagnostic(result.Info, rule.Unknown); d != nil {
+		t.Error(d.Message)
+	}
+}
+
 func TestMemoryIsComparedAtTheEnd(t *testing.T) {
 	s := workCase{set: evictingDrain + "node.maxmemory=300MB", verdict: result.Pass}.check(t, scaleOut)
 	if got := s.Runs[0].Values[result.QuantityOf(metric.MemoryUtilizationMax).Key()]; got < 0.45 {
