@@ -65,7 +65,8 @@ type poolOverflow struct {
 	waiters sim.Ring[sim.Ref] // commands waiting for a connection; Message.Sent is when the wait began
 	timerAt sim.Time          // time of the pending MsgPoolCheck timer, or 0
 
-	handovers handoverLog
+	handovers  handoverLog
+	unanswered time.Duration // length of the attempts cut short since the last reply; see Client.noteTimeout
 
 	hasLost     bool // a connection has been closed
 	filling     bool // the initial connections are being opened, and commands open no others
@@ -232,6 +233,9 @@ func (ps *connPools) giveBackFrom(workload int, at sim.Time, process uint16, nod
 	p := ps.get(process, node)
 	p.push(idleConn{at, conn, uint8(workload)})
 	if p.hasWaiters() {
+		if workload != wire.ControlWorkload {
+			p.overflow.unanswered = 0
+		}
 		ps.setWaiterTimer(process, node)
 	}
 }

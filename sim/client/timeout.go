@@ -144,14 +144,11 @@ func (c *Client) handleTimeout(now sim.Time, k call) {
 	if beforeDeadline && c.cfg.Stateless && c.retryLookups(now, k) {
 		return
 	}
-	// If the deadline cuts an attempt short, the node was not given the full timeout and is
-	// not considered failed.
-	cutShort := now < k.timeoutAt && 0 < c.cfg.Timeout && c.cfg.Timeout < c.cfg.Deadline
 	// A deadline leaves a shared connection open, so a client of Sentinel has no reason to ask for the primary.
 	staysConnected := now < k.timeoutAt && c.cfg.Pipelined && c.shape.Sentinels > 0
 	for i := range k.parts() {
-		if p := &k.parts()[i]; p.inFlight && !cutShort && !staysConnected {
-			c.refresher.noteError(now, k.op.process, wire.Timeout, k.pipelines()[p.pipeline].node, p.retries)
+		if p := &k.parts()[i]; p.inFlight && !staysConnected {
+			c.noteTimeout(now, k, p)
 		}
 	}
 	mayResend := c.cfg.Retries > 0 || slices.ContainsFunc(k.parts(), func(p part) bool { return p.redirecting })
@@ -161,6 +158,27 @@ func (c *Client) handleTimeout(now sim.Time, k call) {
 		}
 	}
 	c.abort(now, k, wire.Timeout)
+}
+
+// noteTimeout tells the refresher that part p of k got no reply, if its node has been given the full timeout.
+//
+// Behind a full pool, every command gets its connection just before its deadline. Such short attempts add up, so
+// that a silent node still causes one timeout per connection and Config.Timeout. That is the rate in Jedis, which
+// checks its deadline only between attempts (ClusterCommandExecutor.doExecuteCommand).
+func (c *Client) noteTimeout(now sim.Time, k call, p *part) {
+	node := k.pipelines()[p.pipeline].node
+	if cutShort := now < k.timeoutAt && 0 < c.cfg.Timeout && c.cfg.Timeout < c.cfg.Deadline; cutShort {
+		pool := c.pools.get(k.op.process, node)
+		if !pool.hasWaiters() {
+			return
+		}
+		pool.overflow.unanswered += c.cfg.Timeout - k.timeoutAt.Sub(now)
+		if pool.overflow.unanswered < c.cfg.Timeout {
+			return
+		}
+		pool.overflow.unanswered -= c.cfg.Timeout
+	}
+	c.refresher.noteError(now, k.op.process, wire.Timeout, node, p.retries)
 }
 
 // TimeLimit returns about the longest time that an operation can take before it fails, including its retries. It
