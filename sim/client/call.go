@@ -103,6 +103,7 @@ type part struct {
 	reconnecting bool // the command is waiting for its process to reconnect to node
 	redirecting  bool // the command is waiting before it follows a redirect
 	oldAddress   bool // the command has been held up by an address that its node no longer has
+	duplicate    bool // see wire.FlagDuplicate
 	inFlight     bool // the current attempt has been transmitted and is awaiting a reply
 
 	start     sim.Time // when the command was due

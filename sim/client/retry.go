@@ -202,7 +202,8 @@ func (c *Client) retryInFlight(now sim.Time, k call) bool {
 	}
 	c.closeConns(now, k, wire.Timeout)
 	for i := range k.parts() {
-		if k.parts()[i].inFlight {
+		if p := &k.parts()[i]; p.inFlight {
+			p.duplicate = p.duplicate || c.net.AnswersSyn(k.op.process, k.pipelines()[p.pipeline].node)
 			ref, m := c.newMessage(k)
 			c.scheduleRetry(now, k, uint16(i), wire.Timeout, ref, m)
 		}

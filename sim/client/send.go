@@ -152,6 +152,9 @@ func (c *Client) encode(k call, index uint16, ref sim.Ref, m *wire.Message) {
 	if p.crossSlot {
 		m.Flags |= wire.FlagCrossSlot
 	}
+	if p.duplicate {
+		m.Flags |= wire.FlagDuplicate
+	}
 	if p.toReplica {
 		m.Flags |= wire.FlagReadonly
 	}

@@ -29,6 +29,8 @@ type Sample struct {
 	Resent   bool   // it was a retry or followed a redirect
 	Missed   bool   // its only key did not exist
 
+	Duplicate bool // see [wire.FlagDuplicate]
+
 	weight time.Duration // estimated cost, including socket I/O
 	draw   uint64        // uniform random number that decides when the sample is dropped
 }
@@ -93,7 +95,7 @@ func (u *Usage) addCommandSample(at sim.Time, m *wire.Message, weight time.Durat
 	s := &u.sampler
 	s.add(Sample{End: at, Took: m.ExecTime, Category: Executing(m.Command), In: m.RequestBytes(), Out: m.ReplyBytes(),
 		Key: m.Key, Slot: m.Slot, Process: m.Process, Workload: uint8(m.ID.Workload()),
-		OneKey: m.Keys == 1, Resent: m.Hops > 0}, weight)
+		OneKey: m.Keys == 1, Resent: m.Hops > 0, Duplicate: m.Flags&wire.FlagDuplicate != 0}, weight)
 	s.current = s.keeps(weight, s.draw)
 }
 

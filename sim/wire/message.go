@@ -177,4 +177,7 @@ const (
 
 	// FlagWithScores is the WITHSCORES option of a request. No command has both it and REPLACE.
 	FlagWithScores = FlagReplace
+	// FlagDuplicate marks a request of which an earlier attempt timed out on a reachable node, which may execute it
+	// too. It affects only the diagnosis.
+	FlagDuplicate = FlagLastPart
 )

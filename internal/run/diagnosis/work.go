@@ -425,10 +425,10 @@ func (t *thread) keptUp() bool {
 }
 
 func detectRetryStorm(t *thread) {
-	c, s := &t.cl.Config.Client, t.s
-	match := func(w *work) bool { return w.Resent }
+	c := &t.cl.Config.Client
+	match := func(w *work) bool { return w.Duplicate }
 	weight := t.weigh(match)
-	if s.Client.Retries <= s.Redirects.Moved+s.Redirects.Ask || weight < notable {
+	if weight < notable {
 		return
 	}
 	claimed := t.claimed
