@@ -624,6 +624,7 @@ var settingClaims = []claim{
 	quotes(`has # process(?:es)? \(client.processes\), with # cores?`, "client.processes", "client.cores"),
 	quotes(`the # processes can open # connections?`, "client.processes", "client.connections"),
 	quotes(`the proxy has # pods?`, "proxy.pods"),
+	quotes(`the slot map at most once every #`, "client.refresh_min_interval"),
 	quotes(`the slot map every # \(client.refresh_interval\)\.`, "client.refresh_interval"),
 	quotes(`ends only after #`, "cluster.manual_failover_timeout"),
 	quotes(`a certificate of type ~ `),

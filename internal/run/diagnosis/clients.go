@@ -370,7 +370,9 @@ func detectRedirects(p *pass) {
 		percent(result.Share, share)).
 		setting(onlyPeriodic, "client.refresh_interval",
 			"MOVED does not correct the slot map before its next periodic reload (client.refresh_interval)").
-		setting(c.OnMoved == client.MovedIgnore && !onlyPeriodic, "client.on_moved",
+		setting(reloadsOnMoved && c.RefreshMinInterval > 0, "client.refresh_min_interval",
+			"MOVED reloads the slot map at most once every %s (client.refresh_min_interval)", c.RefreshMinInterval).
+		setting(c.OnMoved == client.MovedIgnore && !onlyPeriodic && !reloadsOnMoved, "client.on_moved",
 			`with client.on_moved "%s", clients never update their slot map`, c.OnMoved).
 		setting(c.OnMoved == client.MovedPatch, "client.on_moved",
 			`with client.on_moved "%s", each MOVED corrects only one slot in one process`, c.OnMoved)
@@ -379,7 +381,22 @@ func detectRedirects(p *pass) {
 	f.reach = p.counted(func(m *clientstats.Measured) uint64 { return m.Replies[wire.Moved] })
 	if persistent {
 		f.Severity = result.Warning
+		if slices.ContainsFunc(p.missedOn(metric.CPU), p.isMetWithoutRejections) {
+			f.explains = []result.Rule{rule.HotKey, rule.HotSlot, rule.HotNode}
+		}
 	}
+}
+
+// isMetWithoutRejections reports whether every node would meet c, a limit on [metric.CPU], if it received only the
+// commands that it executes.
+func (p *pass) isMetWithoutRejections(c result.Condition) bool {
+	for i, cpu := range p.CPUByNode(c.Quantity) {
+		executing := total(p.Work(i), anyWork, workTime) / p.measured().Seconds()
+		if c.IsExceededBy(cpu * min(1, fraction(executing, p.s.Nodes[i].Utilization))) {
+			return false
+		}
+	}
+	return true
 }
 
 // noteRedirectDelay names the settings that make clients wait before they follow a redirect, if they do.
