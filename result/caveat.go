@@ -22,6 +22,9 @@ const (
 	FailedRetest  CaveatKind = "failed-retest"  // it has failed a [Retest], so it does not count as an improvement
 )
 
+// AffordsLostWrites ends the caveat of a strategy that gives up durability. [BufferedWrites] measures the same risk.
+const AffordsLostWrites = "can afford to lose writes in a crash"
+
 // Caveats is a list without duplicates.
 type Caveats []Caveat
 

@@ -100,6 +100,8 @@ type Workload struct {
 	Follows string
 	// FormerTTL is the TTL in the shared settings, with which the data that exists today was written.
 	FormerTTL sim.Distribution
+	// StaleLimit is the strictest limit that the SLO puts on the age of its stale reads, or 0 if there is none.
+	StaleLimit time.Duration
 
 	// The loader has already applied Slots to the names of the keys, and BasisName to the paths in [Basis].
 	Slots     []int  `toml:"slots" range:"0 to 16383" about:"slot of each key or hash tag; a name gets a suffix to hash there, unless a strategy sets other keys"`

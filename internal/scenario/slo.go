@@ -1,9 +1,11 @@
 package scenario
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	"hotslot/internal/metric"
 	"hotslot/internal/scenario/threshold"
@@ -43,7 +45,25 @@ func (l *loader) slo(extra []string) {
 			}
 		}
 		s.SLO = slices.Concat(s.SLO, stated, st.Settings.PeakObjectives(stated), defaultObjectives(stated, st))
+		for k := range st.Settings.Workloads {
+			w := &st.Settings.Workloads[k]
+			w.StaleLimit = staleLimit(stated, w.Name)
+		}
 	}
+}
+
+// staleLimit returns the [Workload.StaleLimit] of the named workload.
+func staleLimit(stated []threshold.Threshold, workload string) (limit time.Duration) {
+	for _, t := range stated {
+		if t.Quantity.Selector["workload"] == workload {
+			t.Quantity.Selector = nil
+		}
+		if t.Caps(metric.StaleAge, metric.StaleAgeMax) && t.Low > 0 {
+			age := time.Duration(t.Low) * time.Microsecond
+			limit = min(cmp.Or(limit, age), age)
+		}
+	}
+	return limit
 }
 
 // PeakObjectives repeats the stated limits that the rest of the run would dilute, for the peak of a ramp or of steps

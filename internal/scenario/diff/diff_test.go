@@ -219,3 +219,29 @@ cluster.replicas = 1
 		}
 	}
 }
+
+func TestConditionOnStaleReads(t *testing.T) {
+	const file = `slo = [%q]
+workload.a = { kind = "keys", keys = "a:%%d", count = 9, rate = "9/s" }
+workload.b = { kind = "keys", keys = "b:%%d", count = 9, rate = "9/s" }
+[strategy.baseline]
+[strategy.changed]
+client.cache = { entries = 9, ttl = "2s", invalidate = %q }`
+	for _, test := range []struct{ slo, invalidate, want string }{
+		{"p99 < 1s", "own-writes", "only if a and b can tolerate reads about 2 s old"},
+		{"p99 < 1s", "tracking", "only if a and b can tolerate stale reads"},
+		{"stale.age.max < 1s", "tracking", ""},
+		{"stale.age.max < 3s", "none", ""},
+		{"stale.age.max{workload: a} < 3s", "none", "only if b can tolerate reads about 2 s old"},
+		// A run without writes would meet this limit.
+		{"stale.age.max < 1s", "none", "only if a and b can tolerate reads about 2 s old"},
+	} {
+		s, err := scenario.Parse("f.toml", fmt.Appendf(nil, file, test.slo, test.invalidate), scenario.Options{})
+		if err != nil {
+			t.Fatal(err)
+		}
+		if got := strings.Join(Between(&s.Strategies[0], &s.Strategies[1]).Caveats.Catches(), "; "); got != test.want {
+			t.Errorf("%+v: got %q", test, got)
+		}
+	}
+}

@@ -3,6 +3,7 @@ package diff
 import (
 	"cmp"
 	"fmt"
+	"math"
 	"slices"
 	"strings"
 	"time"
@@ -69,7 +70,7 @@ var withoutGuarantee = []struct {
 	{workloads.WholeKeys, caveat("no key of %s is a lock, a limit or an ID").Caveat},
 	{workloads.WholeCollections, caveat("%s can do without atomic commands on a whole collection").Caveat},
 	{workloads.Retention, caveat("%s can afford to lose old data").Caveat},
-	{workloads.Durability, priced(result.DataRisk, "%s can afford to lose writes in a crash").Caveat},
+	{workloads.Durability, priced(result.DataRisk, "%s "+result.AffordsLostWrites).Caveat},
 }
 
 // caveats returns the prices of the chosen settings, and compares the guarantees that are given up with what the
@@ -89,8 +90,9 @@ func (v sides) caveats(chosen patch.Patch) (all result.Caveats) {
 			w := &v.after.Workloads[i]
 			switch purpose := v.after.PurposeOf(w); {
 			case !canNotice(w, g) || !slices.Contains(everywhere, g) && !v.givesUp(w, g):
+			case purpose == "" && g == workloads.FreshReads && acceptsStaleReads(v.after, w):
 			case purpose == "":
-				unknown, age = append(unknown, w.Name), max(age, v.after.CacheOf(w).TTL.Mean())
+				unknown, age = append(unknown, w.Name), max(age, cachedAge(v.after, w))
 			case slices.Contains(workloads.Needs[purpose], g):
 				conflict := fmt.Sprintf("%s is a %s, which needs %s", w.Name, purpose, g)
 				all = all.With(result.Caveat{Kind: result.BreaksPurpose, Text: conflict})
@@ -101,12 +103,31 @@ func (v sides) caveats(chosen patch.Patch) (all result.Caveats) {
 		}
 		names := text.List(slices.Sorted(slices.Values(unknown)))
 		condition := fmt.Sprintf(without.Text, names)
-		if g == workloads.FreshReads && age > 0 {
+		if g == workloads.FreshReads && age > 0 && age < forever {
 			condition = names + " can tolerate reads about " + text.Seconds(age.Seconds()) + " old"
 		}
 		all = all.With(result.Caveat{Kind: without.Kind, Text: "only if " + condition})
 	}
 	return all
+}
+
+// forever is the [cachedAge] of values that never expire.
+const forever = time.Duration(math.MaxInt64)
+
+// cachedAge returns how long the local cache of w keeps a value that another process has overwritten. It is 0 if
+// there is no cache, or the nodes invalidate it.
+func cachedAge(s *scenario.Settings, w *scenario.Workload) time.Duration {
+	c := s.CacheOf(w)
+	if c.Entries == 0 || c.Tracks() {
+		return 0
+	}
+	return cmp.Or(c.TTL.Mean(), forever)
+}
+
+// acceptsStaleReads reports whether the SLO already says that w can tolerate its stale reads. A cache that outlasts
+// the limit is not covered, because a run with few writes can meet the limit anyway.
+func acceptsStaleReads(s *scenario.Settings, w *scenario.Workload) bool {
+	return w.StaleLimit > 0 && cachedAge(s, w) <= w.StaleLimit && !s.Proxy.Cache.Enabled()
 }
 
 // olderValues returns the condition of a longer TTL for what clients load from the database, or the zero Caveat. The
