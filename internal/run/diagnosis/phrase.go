@@ -49,6 +49,8 @@ func (p phrase) String() string {
 			b.WriteString(text.Percent(s.Value))
 		case "x":
 			b.WriteString(text.Ratio(s.Value) + "x")
+		case "slots":
+			b.WriteString(text.Plural(int(text.Whole(s.Value)), "slot"))
 		case "n", "whole":
 			if s.Unit == "whole" {
 				s.Value = text.Whole(s.Value)
@@ -102,6 +104,11 @@ func longest(d time.Duration) result.Span {
 func count[N int | uint32 | uint64 | int64 | float64](name string, n N, noun string) result.Span {
 	_, isFraction := any(n).(float64)
 	return result.Span{Name: name, Unit: either(isFraction, "n", "whole"), Value: float64(n), Text: noun}
+}
+
+// slotCount returns the measurement "slots". It keeps all of its digits, because readers know numbers such as 4,096.
+func slotCount(n int) result.Span {
+	return result.Span{Name: "slots", Unit: "slots", Value: float64(n)}
 }
 
 func micros(d time.Duration) float64 { return float64(d) / 1e3 }

@@ -8,6 +8,7 @@ import (
 	"hotslot/internal/metric"
 	"hotslot/internal/rule"
 	"hotslot/internal/run/collect"
+	"hotslot/internal/text"
 	"hotslot/result"
 	"hotslot/sim"
 	"hotslot/sim/cache"
@@ -618,7 +619,7 @@ func detectFailedMigration(p *pass) {
 			}
 		}
 		p.report(result.Info, subjects, "the migration (event %s) ends at %s, after %s of %s: %s", m.Event,
-			instant("at", m.Ended), m.Moved, count("slots", m.Slots, "slot"), reason).
+			instant("at", m.Ended), text.Integer(m.Moved), slotCount(m.Slots), reason).
 			accountsFor(p, 1, p.rule.Metrics...)
 	}
 }
@@ -637,7 +638,7 @@ func detectSlowMigration(p *pass) {
 	}
 	f := p.report(result.Info, refs(eventRef(m.Event)), "event %s takes %s%s to move %s with %s", m.Event,
 		either(m.Projected > 0, "about ", ""),
-		duration("duration", micros(p.durationOf(m))), count("slots", m.Moved, "slot"), size("bytes", float64(m.Bytes)))
+		duration("duration", micros(p.durationOf(m))), slotCount(m.Moved), size("bytes", float64(m.Bytes)))
 	f.accountsFor(p, 1, p.rule.Metrics...)
 	f.add(m.IsUnfinished(), ", and has not finished")
 	for _, e := range p.cl.Config.Events {
