@@ -75,5 +75,14 @@ func (c *Candidate) adopt(name string, changes patch.Patch, after *scenario.Sett
 			m.perProcess = m.perProcess || like.mitigation.perProcess
 		}
 	}
+	shrinksValues := func(w scenario.Workload) bool {
+		was := c.Settings.Workload(w.Name)
+		return was != nil && w.ValueSize < was.ValueSize
+	}
+	if slices.ContainsFunc(after.Workloads, shrinksValues) { // Package diff states that condition, with the amount.
+		own.Caveats = slices.DeleteFunc(own.Caveats, func(caveat result.Caveat) bool {
+			return strings.HasSuffix(caveat.Text, compressible)
+		})
+	}
 	return own
 }

@@ -292,7 +292,7 @@ var commandMitigations = []mitigation{{
 			tradeOffIf(decoding > 0, "decoding is assumed to get faster in proportion").
 			assumingIf(p.strains(resource.ClientCPU), "there is a more compact encoding that is also faster to decode").
 			onlyIf(meanValueSize(p.culprit) >= largeValue || decoding > 0 && p.strains(resource.ClientCPU)).
-			provided("the values compress that well"). // A strategy in the file, with its own size, can inherit this.
+			provided(compressible).
 			describe("compress the values of %s to 1/%d of their size", p.culprit.Name, factor)
 	}),
 }, {
@@ -615,6 +615,9 @@ func (p *problem) smallerCollections() edit {
 		describe("split each collection of %s into %s of %s", big.Name, text.Plural(float64(parts), "key"),
 			text.Plural(float64(ceilDiv(big.Elements, parts)), "element"))
 }
+
+// compressible is the condition of compress-values.
+const compressible = "the values compress that well"
 
 // shrinkValues returns the settings that divide the size of w's values by factor.
 func shrinkValues(w *scenario.Workload, factor int64) edit {
