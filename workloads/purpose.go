@@ -24,7 +24,7 @@ type Guarantee string
 // Values of Guarantee.
 const (
 	FreshReads       Guarantee = "reads that see the latest write"
-	WholeKeys        Guarantee = "writes that see the whole value (as for a lock, a limit or an ID)"
+	WholeKeys        Guarantee = "writes that see the whole value"
 	WholeCollections Guarantee = "atomic commands on a whole collection"
 	Retention        Guarantee = "data that is kept until it is deleted or expires"
 	Durability       Guarantee = "writes that survive a crash"
