@@ -320,9 +320,6 @@ func describeOption(r *result.Result, s *result.Strategy) string {
 	})
 	price := describePrice(&priced, base)
 	saving := base.Cost.PricePerMonth - s.Cost.PricePerMonth
-	if s.Cost.PricePerMonth > 0 && s.Cost.Monthly != nil && saving > 0.05*base.Cost.PricePerMonth {
-		price += " It saves " + text.Money(s.Cost.Monthly.Currency, saving) + " per month."
-	}
 	isFree := price == "" && saving > -1 && !s.Caveats.Has(result.DataRisk, result.LastResort)
 	if isFree && s.SLO.IsMet() && !s.LacksHeadroom() {
 		msg += ", at no extra cost"

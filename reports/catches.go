@@ -21,20 +21,31 @@ func conditionsOf(s *result.Strategy) (all []string) {
 	return append(all, s.Caveats.Catches()...)
 }
 
+// withoutPriced leaves out the conditions that a trade-off of s already states with an amount.
+func withoutPriced(s *result.Strategy, conditions []string) (rest []string) {
+	buffers := slices.ContainsFunc(s.TradeOffs, func(t result.TradeOff) bool { return t.Kind == result.BufferedWrites })
+	for _, c := range conditions {
+		if !buffers || !strings.HasSuffix(c, result.AffordsLostWrites) {
+			rest = append(rest, c)
+		}
+	}
+	return rest
+}
+
 // conditionCells returns the [conditionsOf] each row, by name. A row refers to the text above the table if it is one
 // of the explained, and otherwise to any strategy whose conditions have been given and are all among its own.
 func conditionCells(rows, explained []*result.Strategy) map[string][]string {
 	cells := map[string][]string{}
 	given := slices.Clone(explained)
 	for _, s := range rows {
-		own := conditionsOf(s)
+		own := withoutPriced(s, conditionsOf(s))
 		if own != nil && slices.Contains(explained, s) {
 			cells[s.Name] = []string{nameConditions(own) + " as above"}
 			continue
 		}
 		var references []string
 		for _, other := range given {
-			shared := conditionsOf(other)
+			shared := withoutPriced(other, conditionsOf(other))
 			rest := slices.DeleteFunc(slices.Clone(own), func(c string) bool { return slices.Contains(shared, c) })
 			if shared != nil && len(rest)+len(shared) == len(own) {
 				own = rest
@@ -91,7 +102,11 @@ func Footnotes(r *result.Result) (marks map[string]string, lines []doc.Line) {
 			continue
 		}
 		var own []string
-		for _, c := range conditionsOf(s) {
+		conditions := conditionsOf(s)
+		if s == fixOf(r) { // The chart states its price.
+			conditions = withoutPriced(s, conditions)
+		}
+		for _, c := range conditions {
 			note := text.Capitalize(c) + "."
 			i := slices.IndexFunc(lines, func(l doc.Line) bool { return l.Text == note })
 			if i < 0 {

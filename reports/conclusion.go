@@ -26,7 +26,7 @@ func conclude(r *result.Result) (choice, price string) {
 		return DescribeInvented(&r.Scenario.Evidence), ""
 	case lead == nil && (len(r.Strategies) == 1 || base.SLO.IsMet()):
 		return base.Name + " " + describeOutcome(base) + ".", describeRefusals(base)
-	case lead == nil:
+	case lead == nil, lead.Overloaded && !lead.SLO.IsMet() && !base.SLO.IsMet() && anyStrategy(r, passes):
 		return noneMeets(r) + ".", ""
 	}
 	gain := lead.Name + " " + describeGain(r, lead, base) + doubtClause(&lead.SLO)
@@ -73,6 +73,13 @@ func decisionLines(r *result.Result) []doc.Line {
 	if s == nil || !s.SLO.IsMet() {
 		return nil
 	}
+	if lead := r.Lead(); lead != nil && shortfalls[r.Decision.Term] != "" && extraCost(s, lead) > 0 {
+		shortfall := "costs " + describeExtraCost(s, lead)
+		if r.Decision.Term != result.ByCost {
+			shortfall = shortfalls[r.Decision.Term] + " and " + shortfall
+		}
+		return []doc.Line{line("", "Next is "+s.Name+", which "+shortfall+".")}
+	}
 	return runnerUpLines(r.Decision)
 }
 
@@ -97,14 +104,17 @@ func catchesOf(s *result.Strategy) (all []string) {
 			all = append(all, formatTradeOff(t))
 		}
 	}
-	return append(all, s.Caveats.Catches()...)
+	return append(all, withoutPriced(s, s.Caveats.Catches())...)
 }
+
+// passes reports whether s meets the SLO, even if it cannot win.
+func passes(s *result.Strategy) bool { return s.SLO.IsMet() && !s.IsRefuted() }
 
 // noneMeets returns a clause for a result whose winner, if it has one, does not meet the SLO.
 func noneMeets(r *result.Result) string {
 	var others []string
 	for _, s := range r.Ordered() {
-		if s.SLO.IsMet() && !s.IsRefuted() {
+		if passes(s) {
 			others = append(others, withCaveats(s.Name, catchesOf(s)))
 		}
 	}
@@ -244,7 +254,7 @@ func localClause(t *result.Threshold) string {
 	return ", and most operations never leave the client"
 }
 
-// describePrice returns sentences, each with a leading space, that say what s costs compared with base.
+// describePrice returns sentences, each with a leading space, that say what s saves and costs compared with base.
 func describePrice(s, base *result.Strategy) string {
 	costs := slowerWorkloads(s, base)
 	var after string // the sentences that follow the price
@@ -258,18 +268,16 @@ func describePrice(s, base *result.Strategy) string {
 		after = " This works only " + text.List(conditions) + "."
 	}
 	after += describeSlowerJobs(s, base)
+	isNoPrice := func(t result.TradeOff) bool { return t.IsCondition() || savesMachines(t) }
 	own := describeTradeOffs(
-		slices.DeleteFunc(slices.Clone(s.TradeOffs), result.TradeOff.IsCondition),
+		slices.DeleteFunc(slices.Clone(s.TradeOffs), isNoPrice),
 		slices.DeleteFunc(s.Caveats.Catches(), isCondition),
 	)
 	if own != "" {
 		costs = slices.Insert(costs, 0, own)
 	}
-	const minNotableIncrease = 0.01
-	more := s.Cost.PricePerMonth - base.Cost.PricePerMonth
-	isNotable := base.Cost.PricePerMonth > 0 && more >= max(1, minNotableIncrease*base.Cost.PricePerMonth)
-	if isNotable && s.Cost.Monthly != nil {
-		extra := text.Money(s.Cost.Monthly.Currency, more) + " more per month"
+	if extraCost(s, base) > 0 {
+		extra := describeExtraCost(s, base)
 		is, was := s.Cost.Monthly.Nodes, cmp.Or(base.Cost.Monthly, new(result.MonthlyCost)).Nodes
 		if is != nil && was != nil && *is == *was {
 			extra += " for traffic between zones"
@@ -282,9 +290,26 @@ func describePrice(s, base *result.Strategy) string {
 			" instead of "+text.Qualify(base.TimingOf(q), text.Micros.Short(was)))
 	}
 	if costs == nil {
-		return after // A simulation cannot show that there are none.
+		return describeSavings(s, base) + after // A simulation cannot show that there are none.
 	}
-	return " The price: " + strings.Join(costs, ", ") + "." + after
+	return describeSavings(s, base) + " The price: " + strings.Join(costs, ", ") + "." + after
+}
+
+func savesMachines(t result.TradeOff) bool { return t.Kind == result.Machines && t.Value < 0 }
+
+// describeSavings returns a sentence, with a leading space, if s takes fewer machines or less money than base.
+func describeSavings(s, base *result.Strategy) string {
+	var all []string
+	if i := slices.IndexFunc(s.TradeOffs, savesMachines); i >= 0 {
+		all = append(all, text.Plural(-s.TradeOffs[i].Value, "machine"))
+	}
+	if extra := extraCost(s, base); extra < 0 {
+		all = append(all, text.Money(s.Cost.Monthly.Currency, -extra)+" per month")
+	}
+	if all == nil {
+		return ""
+	}
+	return " It saves " + text.List(all) + "."
 }
 
 // isCondition reports whether a catch is worded as something that must hold, rather than as a price.

@@ -62,6 +62,10 @@ func TestConclusion(t *testing.T) {
 	unflushed.SLO.Doubts = result.Doubts{{Root: result.TimeRoot, Effect: result.Voids}}
 	spared := passes("a", 3, 0)
 	spared.Improves, spared.OtherQuestion = false, []result.TradeOff{{Kind: result.EventOff, Subject: "crash"}}
+	smaller := passes("a", 2, 60)
+	smaller.TradeOffs = []result.TradeOff{{Kind: result.Machines, Value: -1}}
+	loser := far
+	loser.Overloaded = true
 	type rows = []result.Strategy
 	for _, test := range []struct {
 		rows rows
@@ -74,6 +78,8 @@ func TestConclusion(t *testing.T) {
 		{rows{now, passes("a", 6, 250)}, "a lowers the P99 from 9.00 ms to 900 µs. The price: $150 more per month."},
 		{rows{row("now", result.Fail, 9000, 3, 1796), passes("a", 3, 1799)},
 			"a lowers the P99 from 9.00 ms to 900 µs."},
+		{rows{now, smaller}, "a lowers the P99 from 9.00 ms to 900 µs. It saves 1 machine and $40 per month."},
+		{rows{now, loser, spared}, "The SLO is met only by a (turns off the event crash)."},
 		{rows{now, idle}, "a lowers the P99 from 9.00 ms to 900 µs. The price: turns off the workload reports."},
 		{rows{now, buffers},
 			"a lowers the P99 from 9.00 ms to 900 µs. The price: a client crash loses up to 100 ms of writes."},

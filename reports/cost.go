@@ -26,10 +26,34 @@ func totalCost(m *result.MonthlyCost) string {
 	}
 }
 
-// costLines splits the monthly cost of the leading strategy into nodes and cross-zone transfer, and states what
-// the amounts assume.
+// extraCost returns how much more s costs per month than other, which is negative for a saving. It returns 0 if a price
+// is unknown, or the difference is too small to mention.
+func extraCost(s, other *result.Strategy) float64 {
+	const minIncrease, minSaving = 0.01, 0.05
+	is, was := s.Cost.PricePerMonth, other.Cost.PricePerMonth
+	isNotable := is-was >= max(1, minIncrease*was) || was-is > minSaving*was
+	if s.Cost.Monthly == nil || is == 0 || was == 0 || !isNotable {
+		return 0
+	}
+	return is - was
+}
+
+// describeExtraCost formats an [extraCost] that is not 0, as in "$150 more per month".
+func describeExtraCost(s, other *result.Strategy) string {
+	extra := extraCost(s, other)
+	if extra < 0 {
+		return text.Money(s.Cost.Monthly.Currency, -extra) + " less per month"
+	}
+	return text.Money(s.Cost.Monthly.Currency, extra) + " more per month"
+}
+
+// costLines splits the monthly cost of the leading strategy, or of the baseline if the lead misses the SLO, into nodes
+// and cross-zone transfer, and states what the amounts assume.
 func costLines(r *result.Result) []doc.Line {
-	s := cmp.Or(r.Lead(), &r.Strategies[r.Baseline])
+	s := r.Lead()
+	if s == nil || s.SLO.Verdict == result.Fail {
+		s = &r.Strategies[r.Baseline]
+	}
 	if s.Cost.Monthly == nil || s.Seeds == 0 {
 		return nil
 	}

@@ -105,8 +105,14 @@ func (n *messageGroups) addDoubts(name string, doubts result.Doubts) {
 // doubtLines states each of the standing doubts about the rows once. [noteLines] has those that void a verdict.
 func doubtLines(rows []*result.Strategy) []doc.Line {
 	var all messageGroups
+	var standing result.Doubts
 	for _, s := range rows {
-		all.addDoubts(s.Name, standingDoubts(&s.SLO))
+		standing = append(standing, standingDoubts(&s.SLO)...)
+	}
+	for _, s := range rows {
+		for _, d := range standingDoubts(&s.SLO) {
+			all.add(s.Name, DescribeDoubt(withLikeNodeTypes(d, standing)))
+		}
 	}
 	for msg, names := range all.strategies {
 		if len(names) == len(rows) && len(rows) > 2 {
@@ -114,6 +120,25 @@ func doubtLines(rows []*result.Strategy) []doc.Line {
 		}
 	}
 	return all.lines(doubtLabel)
+}
+
+// withLikeNodeTypes returns d, extended to the other node types in all if it is about a speed that is as uncertain as
+// theirs. They then share a line.
+func withLikeNodeTypes(d result.Doubt, all result.Doubts) result.Doubt {
+	if d.Kind != result.EstimatedSpeed {
+		return d
+	}
+	own := text.List(result.Names(d.Subjects))
+	about := func(types string) string { return strings.Replace(d.Message, " "+own+" ", " "+types+" ", 1) }
+	var types []string
+	for _, other := range all {
+		name := text.List(result.Names(other.Subjects))
+		if other.Message == about(name) && !slices.Contains(types, name) {
+			types = append(types, name)
+		}
+	}
+	d.Message = about(text.FirstFew(types))
+	return d
 }
 
 // PlanDoubts states the doubts about the plans of a review that do not fail.

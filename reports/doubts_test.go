@@ -17,3 +17,16 @@ func TestChartsMarkAPassInDoubt(t *testing.T) {
 		}
 	}
 }
+
+func TestEstimatedSpeedsShareALine(t *testing.T) {
+	on := func(name, nodeType, spread string) *result.Strategy {
+		return &result.Strategy{Name: name, SLO: result.SLO{Doubts: result.Doubts{{
+			Kind: result.EstimatedSpeed, Subjects: []result.Ref{{Name: nodeType}},
+			Message: "the CPU speed of " + nodeType + " is off by " + spread,
+		}}}}
+	}
+	got := doubtLines([]*result.Strategy{on("a", "s", "9%"), on("b", "m", "9%"), on("c", "l", "5%")})
+	if len(got) != 2 || got[0].Text != "a and b: the CPU speed of s and m is off by 9%." {
+		t.Errorf("got %q", got)
+	}
+}

@@ -19,15 +19,23 @@ func Winner(r *result.Result) *result.Strategy {
 	return nil
 }
 
-// Explanation returns the lines that let a chart stand alone: the baseline's problem, the action and the price of
-// the [Winner] if the baseline needs a fix, its doubts, and a lack of headroom. Each may be missing. Conditions are
-// left to the [Footnotes].
-func Explanation(r *result.Result) (lines []doc.Line) {
+// fixOf returns the [Winner] if the baseline needs a fix, and otherwise nil.
+func fixOf(r *result.Result) *result.Strategy {
+	if r.Strategies[r.Baseline].SLO.IsMet() {
+		return nil
+	}
+	return Winner(r)
+}
+
+// Explanation returns the lines that let a chart with the given title stand alone: the baseline's problem, the action
+// and the price of its fix, the cost of the alternatives, doubts, and a lack of headroom. Each may be missing.
+// Conditions are left to the [Footnotes].
+func Explanation(r *result.Result, title string) (lines []doc.Line) {
 	base := &r.Strategies[r.Baseline]
 	if base.Problem() != nil && !causeDependsOnGuess(&r.Scenario.Evidence, base) {
 		lines = append(lines, line("Problem", describeCause(base)))
 	}
-	if s := Winner(r); s != nil && !base.SLO.IsMet() {
+	if s := fixOf(r); s != nil {
 		fix := s.Name
 		if action, isInWords := describeAction(s, base); isInWords { // Settings would mean nothing to an audience.
 			fix += ": " + action
@@ -35,8 +43,11 @@ func Explanation(r *result.Result) (lines []doc.Line) {
 		priced := *s
 		priced.Caveats = nil
 		priced.TradeOffs = slices.DeleteFunc(slices.Clone(s.TradeOffs), result.TradeOff.IsCondition)
-		lines = append(lines, line("Fix", fix+"."+describePrice(&priced, base)))
+		if price := describePrice(&priced, base); price != "" || !strings.HasPrefix(title, fix+" ") {
+			lines = append(lines, line("Fix", fix+"."+price))
+		}
 	}
+	lines = append(lines, alternativeCosts(r, cmp.Or(fixOf(r), base))...)
 	if s := cmp.Or(Winner(r), base); s.SLO.IsInDoubt() {
 		lines = append(lines, line("Doubt", s.Name+" "+describeVerdict(&s.SLO)+"."))
 	}
@@ -44,6 +55,21 @@ func Explanation(r *result.Result) (lines []doc.Line) {
 		lines = append(lines, line("Caution", caution.Text))
 	}
 	return lines
+}
+
+// alternativeCosts compares the cost of chosen with that of the first few strategies that meet the SLO at another cost.
+func alternativeCosts(r *result.Result, chosen *result.Strategy) []doc.Line {
+	const most = 3
+	var all []string
+	for _, s := range r.Ordered() {
+		if passes(s) && extraCost(s, chosen) != 0 && len(all) < most {
+			all = append(all, s.Name+" costs "+describeExtraCost(s, chosen))
+		}
+	}
+	if all == nil {
+		return nil
+	}
+	return []doc.Line{line("Cost", "Compared with "+chosen.Name+", "+text.List(all)+".")}
 }
 
 // BeyondP99 is the share of operations that are slower than the P99. If more than that fail, the P99 of the others

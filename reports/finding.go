@@ -30,7 +30,22 @@ func Finding(r *result.Result, g Goal) string {
 	case limitVerdict(base, g) == result.Pass:
 		return cmp.Or(describeCompliance(r, g), describeRange(r, g))
 	}
-	return cmp.Or(describeWin(r, g), describeCompliance(r, g), describeService(r, g), describeRange(r, g))
+	return cmp.Or(describeWin(r, g), describeCompliance(r, g), describeService(r, g), describeNoRecovery(r, g),
+		describeRange(r, g))
+}
+
+// describeNoRecovery returns "" unless g is the recovery time and no strategy recovers. Its values then only reflect
+// the length of the run.
+func describeNoRecovery(r *result.Result, g Goal) string {
+	all := finished(r)
+	recovers := func(s *result.Strategy) bool { return !g.Readings[s.Name].AtLeast }
+	if g.Quantity.Metric != metric.RecoveryTime || slices.ContainsFunc(all, recovers) {
+		return ""
+	}
+	if len(all) == 1 {
+		return "Service does not fully recover within the run"
+	}
+	return "No strategy fully recovers within the run"
 }
 
 // finished returns the strategies that have finished at least one seed, in the order of the report.

@@ -50,7 +50,12 @@ func tradeOffCell(s, base *result.Strategy, others []column, conditions []string
 		id, ok := tradeOffMetrics[t.Kind]
 		return ok && slices.ContainsFunc(others, func(c column) bool { return c.metric == id })
 	}
-	return describeTradeOffs(slices.DeleteFunc(slices.Concat(s.OtherQuestion, s.TradeOffs), isStated), conditions)
+	tradeOffs := slices.DeleteFunc(slices.Concat(s.OtherQuestion, s.TradeOffs), isStated)
+	const maxRepeated = 70 // characters
+	if full := describeTradeOffs(nil, conditionsOf(s)); len(tradeOffs) == 0 && len(full) <= maxRepeated {
+		return full // A reference alone would only say that there is a catch.
+	}
+	return describeTradeOffs(tradeOffs, conditions)
 }
 
 // ListTradeOffs returns the trade-offs as phrases separated by commas.

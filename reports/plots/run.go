@@ -78,7 +78,7 @@ func (r *run) charts() []*Chart {
 	charts := r.goalCharts()
 	for i, c := range charts {
 		if i == 0 || c.Name == "p99" {
-			c.explain(reports.Explanation(r.Result))
+			c.explain(reports.Explanation(r.Result, c.Title))
 		}
 		c.finish(r.source)
 	}

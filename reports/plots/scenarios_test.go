@@ -73,7 +73,7 @@ func TestOverloadedP99IsStillRising(t *testing.T) {
 	}
 	checkLabelCount(t, c, "and rising", 1)
 	findLabel(t, c, "Problem")
-	findLabel(t, c, "Fix")
+	checkLabelCount(t, c, "Fix", 0) // It would only repeat the name in the title.
 	checkLabelCount(t, c, "script_time", 0)
 }
 
