@@ -101,6 +101,13 @@ func (s strategy) limitedByBandwidth() bool {
 	return cause != nil && cause.Area == result.Network || newNodeSet(s.links()).busiest.Utilization >= busyUtilization
 }
 
+// strainsBaseline reports whether some node is busy by its baseline bandwidth. The series of its link would hide that,
+// because it is a share of the burst bandwidth.
+func (r *run) strainsBaseline() bool {
+	isBusy := func(n result.Node) bool { return n.BaselineLoad >= busyUtilization }
+	return slices.ContainsFunc(r.strategies, func(s strategy) bool { return slices.ContainsFunc(s.Nodes, isBusy) })
+}
+
 // cpuChart returns the chart of each node's mean CPU utilization. It returns nil if no node is busy, or if the load
 // changes over time, which a mean would hide.
 func (r *run) cpuChart() *Chart {
@@ -114,7 +121,7 @@ func (r *run) cpuChart() *Chart {
 // bandwidthChart returns the chart of each link's mean utilization. It returns nil if bandwidth is not a bottleneck, or
 // if the P99 timeline already shows the busiest link. That timeline omits clients and burst credits.
 func (r *run) bandwidthChart() *Chart {
-	isOverTime := r.hasWorkload() && r.changesOverTime()
+	isOverTime := r.hasWorkload() && r.changesOverTime() && !r.strainsBaseline()
 	needsChart := func(s strategy) bool {
 		busiest := newNodeSet(s.links()).busiest
 		return s.limitedByBandwidth() && (!isOverTime || busiest.Utilization > busiest.NIC)

@@ -172,7 +172,7 @@ func TestRecovery(t *testing.T) {
 	}
 	stuck, quick := after("stuck", 9, false), best(after("quick", 3, true))
 	for want, strategies := range map[string][]result.Strategy{
-		"Recovery time is over 9 s with every strategy":   {stuck, after("also-stuck", 9, false)},
+		"No strategy fully recovers within the run":       {stuck, after("also-stuck", 9, false)},
 		"Recovery time ranges from 8 s to over 9 s":       {after("slow", 8, true), stuck},
 		"quick lowers recovery time from 8 s to 3 s":      {after("slow", 8, true), quick},
 		"quick lowers recovery time from over 9 s to 3 s": {stuck, quick},
@@ -469,6 +469,11 @@ func TestEqualStrategiesShareARow(t *testing.T) {
 	for i := range r.Strategies {
 		r.Strategies[i].Control = &result.Control{Marks: []result.Mark{{Name: "move", Seconds: 2}}}
 	}
+	findLabel(t, findChart(t, ForResult(r), "throughput"), "all 3 strategies")
+
+	for _, s := range r.Strategies { // The load doubles, so a line has something to show.
+		copy(s.Series.Throughput, slices.Repeat([]float64{90e3}, 20))
+	}
 	checkLabelCount(t, findChart(t, ForResult(r), "throughput"), "move", 1)
 }
 
@@ -499,4 +504,36 @@ func TestUnknownOfferedLoadIsNotDrawn(t *testing.T) {
 	s := newStrategy("a", 180e3, 300)
 	s.Series.P99[50] = 20e3
 	checkLabelCount(t, findChart(t, ForResult(newResult(s)), "throughput"), "offered load", 0)
+}
+
+func TestOnlyPanelsThatBearOnTheAnswer(t *testing.T) {
+	s := newStrategy("a", 180e3, 300)
+	s.SLO.Thresholds = []result.Threshold{
+		{Condition: below(metric.P99, nil), Unit: "us", Value: 300, Limit: 5e3, Verdict: result.Pass},
+	}
+	s.Series.P99[50] = 2e3 // far above the rest, but within the limit
+	checkLabelCount(t, findChart(t, ForResult(newResult(s)), "p99"), "P99 (log scale)", 0)
+
+	s.Series.P99[50] = 20e3
+	c := findChart(t, ForResult(newResult(s, newStrategy("b", 180e3, 300))), "throughput")
+	checkLabelCount(t, c, "both strategies", 1)
+
+	s.Series.Errors, s.Series.NIC = []float64{50: 60e3}, []float64{50: 0.1}
+	s.Nodes = newNodes(0.9)
+	s.Nodes[0].CPU, s.Nodes[0].BaselineLoad = []float64{50: 1}, 0.95
+	charts := ForResult(newResult(s))
+	findChart(t, charts, "bandwidth")
+	for heading, want := range map[string]int{"CPU of the busiest node": 1, "Error rate": 0, "Bandwidth": 0} {
+		checkLabelCount(t, findChart(t, charts, "p99"), heading, want)
+	}
+}
+
+func TestChartStatesMoney(t *testing.T) {
+	r := newResult(newStrategy("a", 144e3, 500e3), best(newStrategy("b", 180e3, 300)), newStrategy("c", 180e3, 300))
+	for i, price := range []float64{500, 300, 900} {
+		r.Strategies[i].Cost = result.Cost{PricePerMonth: price, Monthly: &result.MonthlyCost{Currency: "$"}}
+	}
+	c := findChart(t, ForResult(r), "p99")
+	checkLabelCount(t, c, "It saves $200 per month.", 1)
+	checkLabelCount(t, c, "Compared with b, c costs $600 more per month.", 1)
 }

@@ -137,14 +137,21 @@ func (s strategy) events() []result.Mark {
 }
 
 // fluctuates reports whether throughput shifts or latency spikes after the
-// warm-up. The steady rise in latency under a constant overload does not count.
-func (s strategy) fluctuates() bool {
+// warm-up. The steady rise in latency under a constant overload does not count,
+// and neither does a spike within the limit on P99, which is 0 if there is none.
+func (s strategy) fluctuates(limit float64) bool {
 	if s.Overloaded {
 		t := newTimeline(s, 0, 4)
 		return len(t.p99) > 0 && slices.Max(t.p99) > 20*t.p99[0] // the overload starts later
 	}
 	t := newTimeline(s, s.Series.FirstMeasured, 10)
-	return quantile(t.throughput, 0) < 0.7*quantile(t.throughput, 1) || quantile(t.p99, 1) > 5*quantile(t.p99, 0.25)
+	return s.throughputShifts() || quantile(t.p99, 1) > max(limit, 5*quantile(t.p99, 0.25))
+}
+
+// throughputShifts reports whether throughput changes by more than noise after the warm-up.
+func (s strategy) throughputShifts() bool {
+	t := newTimeline(s, s.Series.FirstMeasured, 10)
+	return quantile(t.throughput, 0) < 0.7*quantile(t.throughput, 1)
 }
 
 // changesOverTime reports whether a time series would show more than the
@@ -152,10 +159,12 @@ func (s strategy) fluctuates() bool {
 // is treated as setup and ignored.
 func (r *run) changesOverTime() bool {
 	withEvents := 0
+	p99 := reports.P99(r.Result)
 	for _, s := range r.strategies {
 		measured := func(e result.Mark) bool { return e.Seconds >= s.warmup() }
 		hasBursts := slices.ContainsFunc(s.Workloads, isJob)
-		if hasBursts || s.Peak != nil || s.fluctuates() || slices.ContainsFunc(s.events(), measured) {
+		fluctuates := s.fluctuates(p99.Readings[s.Name].Limit)
+		if hasBursts || s.Peak != nil || fluctuates || slices.ContainsFunc(s.events(), measured) {
 			return true
 		}
 		if len(s.events()) > 0 {
@@ -240,6 +249,8 @@ func (r *run) throughputTimeline(throughput, summary reports.Goal) *Chart {
 	switch {
 	case isUniform && job != nil:
 		return r.timelineChart("throughput", reports.Finding(r.Result, summary), "", reports.Goal{}, timelines, job...)
+	case isUniform && timelines[0].Peak == nil && !timelines[0].throughputShifts(): // A line would show only noise.
+		return r.goalChart("throughput", summary)
 	case isUniform:
 		return r.sharedTimeline(summary, timelines[0], columns[0], about)
 	case job != nil:
@@ -343,8 +354,8 @@ func errorColumn(timelines []timeline) column {
 
 func isJob(w result.Workload) bool { return w.Job != nil }
 
-// p99Timeline draws P99 over time. Next to it are the error rate, if failures would make P99 look better than it is,
-// and the CPU and the bandwidth of the busiest node, if they may explain it.
+// p99Timeline draws P99 over time. Next to it are the CPU and the bandwidth of the busiest node, if they may explain
+// it, or else the error rate, if failures would make P99 look better than it is.
 func (r *run) p99Timeline(p99 reports.Goal) *Chart {
 	timelines := r.timelines(p99.Quantity)
 	var values, errorRates []float64
@@ -366,7 +377,7 @@ func (r *run) p99Timeline(p99 reports.Goal) *Chart {
 	resources, aboutResources := r.resourceColumns(timelines, p99)
 	if quantile(errorRates, 1) >= reports.BeyondP99 {
 		about = " " + reports.SuccessesOnly + " Dark gray marks the time in which at least 1% fail." + about
-		if len(resources) < 2 { // There is room for three columns.
+		if resources == nil {
 			columns = append(columns, errorColumn(timelines))
 		}
 	}
@@ -378,7 +389,7 @@ func (r *run) p99Timeline(p99 reports.Goal) *Chart {
 func (r *run) resourceColumns(timelines []timeline, p99 reports.Goal) (columns []column, notes string) {
 	percent := func(int) axis { return linearAxis([]float64{1}, 2, text.Percent) }
 	fillsLink := func(t timeline) bool { return t.Series.NIC != nil && t.limitedByBandwidth() }
-	if slices.ContainsFunc(timelines, fillsLink) {
+	if slices.ContainsFunc(timelines, fillsLink) && !r.strainsBaseline() {
 		notes += " Bandwidth is the peak use of any node's link, after the warm-up."
 		canBurst := func(n result.Node) bool { return n.BaselineLoad > 0 }
 		if slices.ContainsFunc(timelines, func(t timeline) bool { return slices.ContainsFunc(t.Nodes, canBurst) }) {
