@@ -48,7 +48,7 @@ cluster = { replicas = 1, node_timeout = "1s", version = "redis-8.0" }
 node    = { io_threads = 2, client_output_buffer_limit_normal = "1MB" }
 [client]
 processes        = 2
-cache            = { entries = 5, ttl = "5ms", coalesce = "wait" }
+cache            = { entries = 5, ttl = "5ms", coalesce = "wait", invalidate = "own-writes" }
 refresh_interval = "100ms"
 wait_timeout     = "1ms"
 [workload.limiter]
