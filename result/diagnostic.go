@@ -61,7 +61,7 @@ type Diagnostic struct {
 type Span struct {
 	Text  string  `json:"text,omitzero"` // for a count, the noun in the singular
 	Name  string  `json:"name,omitzero"`
-	Unit  string  `json:"unit,omitzero"` // as in [Threshold.Unit], "n", "whole" or "slots" for a count, "x" for a factor
+	Unit  string  `json:"unit,omitzero"` // a [Threshold.Unit], "n", "whole" or "slots" for a count, "x" for a factor
 	Value float64 `json:"value,omitzero"`
 	Max   bool    `json:"max,omitzero"` // several runs are combined by their maximum rather than their mean
 }
