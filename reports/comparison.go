@@ -162,6 +162,9 @@ func Compare(r *result.Result, g Goal) Comparison {
 		Reference: "limit",
 		Unit:      g.Unit.Symbols(),
 	}
+	if anyStrategy(r, func(s *result.Strategy) bool { return g.Readings[s.Name].IsProjected }) {
+		c.Title += " (projected)"
+	}
 	if q.IsLatency() {
 		c.Note = latencyNote(r)
 	}

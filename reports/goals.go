@@ -28,7 +28,8 @@ type Reading struct {
 	Rising  bool    // the strategy is overloaded, so Value would be higher in a longer run
 	Limit   float64 // the SLO on the metric, or 0 for none
 
-	Window result.Window // the part of the run that an objective covers
+	IsProjected bool          // Value comes from stretches of long work
+	Window      result.Window // the part of the run that an objective covers
 }
 
 // Goals returns the metrics that answer the scenario's question, most important first. They are
@@ -124,12 +125,13 @@ func objective(r *result.Result, stated result.Threshold) Goal {
 			continue
 		}
 		v := Reading{
-			Value:   t.Mean(),
-			Text:    strings.TrimSuffix(formatObjective(s, t), topErrorKind(s.Errors)),
-			AtLeast: t.AtLeast,
-			Rising:  objectiveRises(s, t),
-			Limit:   strictestLimit(s, t.Quantity),
-			Window:  t.Quantity.Window,
+			Value:       t.Mean(),
+			Text:        strings.TrimSuffix(formatObjective(s, t), topErrorKind(s.Errors)),
+			AtLeast:     t.AtLeast,
+			IsProjected: t.IsProjected,
+			Rising:      objectiveRises(s, t),
+			Limit:       strictestLimit(s, t.Quantity),
+			Window:      t.Quantity.Window,
 		}
 		if waited := recovery.Readings[s.Name]; waited.AtLeast && q.Equal(recovery.Quantity) {
 			v.Value, v.AtLeast = waited.Value, true

@@ -189,7 +189,7 @@ func (sw sweep) trend(g reports.Goal, variants []variant) (note, finding string,
 		if reading := g.Readings[v.Name]; reading.Rising || reading.AtLeast {
 			return "over " + g.Unit.Short(value(v).Mean)
 		}
-		return g.Unit.Short(value(v).Mean)
+		return text.About(g.Readings[v.Name].IsProjected, g.Unit.Short(value(v).Mean))
 	}
 	note = fmt.Sprintf("from %s to %s", format(from), format(to))
 	return note, fmt.Sprintf("%s %s as %s goes from %s to %s", verb, note, sw.path, from.value, to.value), 1 - low/high
