@@ -110,8 +110,8 @@ func (u Unit) Short(v float64) string {
 	return number + suffix
 }
 
-// isLongTime reports whether v is a time of at least five minutes, which is hard to read in seconds.
-func (u Unit) isLongTime(v float64) bool { return u[0] == Micros[0] && v >= 300e6 }
+// isLongTime reports whether v is a time of at least 1,000 s, which is hard to read in seconds.
+func (u Unit) isLongTime(v float64) bool { return u[0] == Micros[0] && v >= 1e9 }
 
 // symbol returns the largest symbol that keeps the scaled value at or above 1, or else
 // the smallest. Zero has no symbol.
