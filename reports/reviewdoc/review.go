@@ -80,7 +80,7 @@ func (v *review) question() string {
 		data = ", with " + text.Bytes.Short(today.Bytes)
 	}
 	all := []string{fmt.Sprintf("Today's peak is %s%s on %s.", text.Rate.Short(today.Rate), data, size(&today.Design))}
-	if today.Throttles != nil {
+	if len(today.Throttles) > 0 {
 		all = append(
 			all,
 			"Rate limits leave "+reports.ListTradeOffs(today.Throttles)+", and do not rise with the load.",

@@ -26,13 +26,13 @@ func ChooseCapacity(c *result.Capacity) {
 	baseline := c.Strategies[max(0, slices.IndexFunc(c.Strategies, isBaseline))] // One part of a job may lack it.
 	// As in a run, a throttle comes behind the strategies that handle all of the scenario's load.
 	canDoAllWork := slices.ContainsFunc(all, func(s result.StrategyCapacity) bool {
-		return s.Throttles == nil && (s.Factor[0] >= 1 || s.RequiredValue > 0)
+		return len(s.Throttles) == 0 && (s.Factor[0] >= 1 || s.RequiredValue > 0)
 	})
 	keyOf := func(s result.StrategyCapacity) key {
 		shortfall := math.Floor(10 * (1 - float64(s.Factor[0])/highestLoad)) // in steps of 10%
 		outcome := key{
 			holds(result.ByWork, !isLastResort(s.Caveats)),
-			holds(result.ByRefusals, s.Throttles == nil || !canDoAllWork),
+			holds(result.ByRefusals, len(s.Throttles) == 0 || !canDoAllWork),
 			{result.ByCapacity, []float64{shortfall}},
 			doubtTerm(true, s.Doubts),
 		}
