@@ -133,9 +133,9 @@ workload.jobs = { preset = "sidekiq", rate = "380/s", consumers = 40, processing
 	}
 }
 
-// At this load, the commands of Jedis use up their time while they wait for a connection to a silent node, so
-// it never reloads the slot map. A light load leaves it enough connections.
-func TestLoseFindsExhaustedPools(t *testing.T) {
+// At this load, the commands of Jedis use up their time while they wait for a connection to a silent node. It still
+// reloads the slot map, as real Jedis does; see docs/design/clients.md.
+func TestLoseWithExhaustedPools(t *testing.T) {
 	tier.Slow(t)
 	t.Parallel()
 	s := newSearcher(`
@@ -144,7 +144,7 @@ client     = { library = "jedis", processes = 1 }
 workload.w = { kind = "keys", keys = "k:%d", count = 10_000, rate = "18k/s", mix = { get = 1 } }
 `)
 	for _, set := range []patch.Patch{nil, patch.Set("client.refresh_interval", time.Second)} {
-		if c := lose(t, s, Query{Patch: set}, "zone 0"); c.SLO.IsMet() != (set != nil) {
+		if c := lose(t, s, Query{Patch: set}, "zone 0"); !c.SLO.IsMet() {
 			t.Errorf("with %q: got %+v, which misses %+v", set, c.Failure, c.Miss())
 		}
 	}
