@@ -224,6 +224,19 @@ func unsimulatedLimits(e *Evidence, _ *Limit) (all []Finding) {
 	return all
 }
 
+// shortDeadline finds the timings with which real Jedis can stay with a silent primary; see dev/realbench/jedis. The
+// model always recovers, because it adds up the timeouts of different commands.
+func shortDeadline(e *Evidence, _ *Limit) []Finding {
+	const enough = 5 // timeouts per command
+	s, c, f := e.Settings, &e.Settings.Client, e.Outcome.Accounting.Fault
+	hasSlotMap := s.Cluster.NumSentinels() == 0 && s.Proxy.Pods == 0
+	needsReload := hasSlotMap && s.SilencesPrimary() && f != nil && f.Failovers > 0
+	isShort := 0 < c.Deadline && c.Deadline < enough*c.Timeout || 0 < c.MaxAttempts && c.MaxAttempts < enough
+	reloadsAnyway := 0 < c.RefreshInterval && c.RefreshInterval <= c.Deadline
+	return findIf(needsReload && isShort && !reloadsAnyway && s.LibraryShows("reloads-within-deadline"),
+		Finding{Subject: settingRef(s.LibraryName()), Detail: fmt.Sprint(enough)})
+}
+
 func slowerLibrary(e *Evidence, _ *Limit) (all []Finding) {
 	s, pool := e.Settings, &e.Settings.Client.Pool
 	add := func(applies bool, trial, detail string) {

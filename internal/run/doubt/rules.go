@@ -256,6 +256,16 @@ var rules = []Rule{
 		detect:  unsimulatedLimits, concernsMiss: true,
 	},
 	{
+		Kind: "short-deadline", Root: result.ModelRoot, Effect: result.Voids, Title: "a short deadline for retries",
+		When: "A silent primary fails over, and a command of Jedis has room for fewer timeouts than the default " +
+			"five. No periodic refresh comes within the deadline.",
+		message: "the real {subjects} may never find the new primary: it reloads the slot map only when one " +
+			"command fails twice before its deadline",
+		remedy: "allow {details} attempts and a client.deadline of {details} timeouts, " +
+			"or set client.refresh_interval to at most the deadline",
+		Limits: outages, reads: eachRun, detect: shortDeadline,
+	},
+	{
 		Kind: "slower-library", Root: result.ModelRoot, Effect: result.Marks, Title: "the client library",
 		When:    "In a trial of such a failure, the real client library did worse than its model.",
 		message: "the real {subjects} {details}",
