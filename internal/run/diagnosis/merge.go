@@ -74,9 +74,9 @@ func followMajority(runs [][]result.Diagnostic) (resolved [][]result.Diagnostic)
 	return resolved
 }
 
-// addExplanations adds to all those diagnostics of a window that explain a missed SLO. If one of them
+// AddExplanations adds to all those diagnostics of a window that explain a missed SLO. If one of them
 // already explains another SLO, the more harmful version remains, with the SLOs of both.
-func addExplanations(all, window []result.Diagnostic) []result.Diagnostic {
+func AddExplanations(all, window []result.Diagnostic) []result.Diagnostic {
 	for _, d := range window {
 		i := slices.IndexFunc(all, func(o result.Diagnostic) bool {
 			return o.Rule == d.Rule && slices.Equal(o.Subjects, d.Subjects)

@@ -192,7 +192,7 @@ func Detect(run *collect.Run, s *result.Strategy, slos []result.Condition) {
 	profiled := whole
 	for i := 1; i < len(scopes); i++ {
 		p := examine(run, s, slos, scopes[i], missed[i])
-		s.Diagnostics = addExplanations(s.Diagnostics, p.diagnostics())
+		s.Diagnostics = AddExplanations(s.Diagnostics, p.diagnostics())
 		if !profiled.delay.matters() {
 			profiled = p
 		}

@@ -10,6 +10,7 @@ import (
 	"hotslot/internal/metric"
 	"hotslot/internal/rule"
 	"hotslot/internal/run/collect"
+	"hotslot/internal/run/diagnosis"
 	"hotslot/internal/run/doubt"
 	"hotslot/internal/run/stretch"
 	"hotslot/internal/text"
@@ -26,11 +27,7 @@ func (p *projector) apply(out *sample) (ranges []doubt.Projection) {
 	}
 	if p.worst.Stretch != nil {
 		out.Stretch = &p.worst.Stretch.Stretch
-		for _, d := range p.first.Diagnostics { // The start has causes of its own, such as a fault.
-			if len(d.SLOs) > 0 && out.Diagnostic(result.Minor, d.Rule) == nil {
-				out.Diagnostics = append(out.Diagnostics, d)
-			}
-		}
+		out.Diagnostics = diagnosis.AddExplanations(out.Diagnostics, p.causesAtStart())
 	}
 	for _, end := range p.endings {
 		end.addTo(out)
@@ -64,6 +61,18 @@ func (p *projector) apply(out *sample) (ranges []doubt.Projection) {
 		}
 	}
 	return ranges
+}
+
+// causesAtStart returns the findings of the first run, such as a fault. It leaves out an unknown cause, which would
+// displace one that a stretch has found.
+func (p *projector) causesAtStart() (all []result.Diagnostic) {
+	for _, d := range p.first.Diagnostics {
+		if d.Rule != rule.Unknown {
+			d.Draft = append([]result.Span{{Text: "at the start of the run, "}}, d.Draft...)
+			all = append(all, d)
+		}
+	}
+	return all
 }
 
 // addTo gives out the state that the work leaves behind, and any shortage of memory that only shows by then.
