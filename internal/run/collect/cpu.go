@@ -13,22 +13,24 @@ import (
 )
 
 // This file defines the metric cpu, which the reports show as the busiest CPU and which decides headroom. It is the
-// highest mean of one main thread, over the run or over the settled period: the later half of the time after the last
-// change. The earlier half lets backlogs drain and clients find the new owners.
+// highest mean of one main thread, over the run or over a settled period: the later half of the time from the last
+// change to the end of the run or of a fault. The earlier half lets backlogs drain and clients find the new owners.
 
 // cpuStats knows which buckets of a run count toward [metric.CPU].
 type cpuStats struct {
 	*Run
-	disrupted Window   // the outages; never nil
-	down      []Window // by node
-	changed   sim.Time // see lastChange
+	disrupted Window     // the outages; never nil
+	down      []Window   // by node
+	changes   []sim.Time // see findChanges
+	repairs   []sim.Time // those changes that end a fault
 }
 
 // A cpuReading is the utilization of one main thread.
 type cpuReading struct {
 	overall float64 // mean outside the outages
-	settled float64 // mean in the settled period, or 0 if there is none
-	lasting float64 // the part of settled that is not down to chance, a burst or a backlog
+	settled float64 // mean in the last settled period, or 0 if there is none
+	lasting float64 // highest level in a settled period that is not down to chance, a burst or a backlog
+	period  []int   // the buckets of that period
 }
 
 func (c cpuReading) value() float64       { return max(c.overall, c.lasting) }
@@ -38,7 +40,8 @@ func (c cpuReading) settledMean() float64 { return c.settled }
 func (r *Run) cpu() *cpuStats {
 	if r.cpuStats == nil {
 		outages := r.outagesWithout(func(o outage) bool { return o.isLatent })
-		r.cpuStats = &cpuStats{Run: r, disrupted: Window{}, changed: r.lastChange(outages)}
+		r.cpuStats = &cpuStats{Run: r, disrupted: Window{}}
+		r.cpuStats.changes, r.cpuStats.repairs = r.findChanges(outages)
 		for _, o := range outages {
 			r.cpuStats.disrupted = append(r.cpuStats.disrupted, Interval{o.from, o.to})
 		}
@@ -49,14 +52,10 @@ func (r *Run) cpu() *cpuStats {
 	return r.cpuStats
 }
 
-// lastChange returns the last time in the run at which a step, a ramp or an event begins or ends, a node comes, goes
+// findChanges returns the times in the run at which a step, a ramp or an event begins or ends, a node comes, goes
 // or is promoted, or service recovers. An outage that lasts, such as the overload of a survivor, is the final state.
-func (r *Run) lastChange(outages []outage) (last sim.Time) {
-	add := func(at sim.Time) {
-		if at < r.cl.Span.To {
-			last = max(last, at)
-		}
-	}
+func (r *Run) findChanges(outages []outage) (all, repairs []sim.Time) {
+	add := func(at sim.Time) { all = append(all, at) }
 	for _, w := range r.clients.workloads {
 		for _, step := range w.Spec.Steps {
 			add(sim.Time(step.At))
@@ -69,7 +68,9 @@ func (r *Run) lastChange(outages []outage) (last sim.Time) {
 	for i, at := range r.cl.Timeline.StartTimes {
 		if e := &r.cl.Config.Events[i]; at != sim.Never && !e.IsRepeat {
 			add(at)
-			add(at.Add(e.For))
+			if e.For > 0 {
+				repairs = append(repairs, at.Add(e.For))
+			}
 			if e.Do.Has(fault.Blocks) {
 				add(at.Add(e.Duration))
 			}
@@ -77,13 +78,25 @@ func (r *Run) lastChange(outages []outage) (last sim.Time) {
 	}
 	for _, e := range r.cl.Timeline.Events {
 		switch e.Kind {
-		case wire.EventKill, wire.EventRestart, wire.EventBecamePrimary, wire.EventLoaded, wire.EventSynced,
+		case wire.EventRestart:
+			repairs = append(repairs, e.At)
+		case wire.EventKill, wire.EventBecamePrimary, wire.EventLoaded, wire.EventSynced,
 			wire.EventMigrationStarted, wire.EventMigrationDone, wire.EventMigrationFailed:
 			add(e.At)
 		}
 	}
 	for _, o := range outages {
 		add(o.to)
+	}
+	return append(all, repairs...), repairs
+}
+
+// lastChange returns the time of the last change before end, or 0 if there is none.
+func (c *cpuStats) lastChange(end sim.Time) (last sim.Time) {
+	for _, at := range c.changes {
+		if at < end {
+			last = max(last, at)
+		}
 	}
 	return last
 }
@@ -98,12 +111,13 @@ func (c *cpuStats) bucketsIn(w sim.Window) (all []int) {
 	return all
 }
 
-// settledIn returns the buckets of the settled period of w. There are none unless the last change is in w.
-func (c *cpuStats) settledIn(w sim.Window) []int {
-	if c.changed <= w.From {
+// settledIn returns the buckets of the settled period of w before end. There are none unless its change is in w.
+func (c *cpuStats) settledIn(w sim.Window, end sim.Time) []int {
+	changed := c.lastChange(end)
+	if changed <= w.From {
 		return nil
 	}
-	after := c.bucketsIn(sim.Window{From: c.changed, To: w.To})
+	after := c.bucketsIn(sim.Window{From: changed, To: min(w.To, end)})
 	return after[len(after)/2:]
 }
 
@@ -128,13 +142,18 @@ func (r *Run) IsAbsent(i int, at sim.Time) bool {
 	return r.cpu().isAbsent(i, min(int(time.Duration(at)/r.cl.Span.Bucket), r.cl.Span.Buckets()-1))
 }
 
+// HasBeenAbsent is like IsAbsent, but also holds if node i has been dead before the given time.
+func (r *Run) HasBeenAbsent(i int, at sim.Time) bool {
+	return r.IsAbsent(i, at) || r.cpu().down[i].Overlaps(0, at)
+}
+
 func (c *cpuStats) touches(w Window, bucket int) bool {
 	return w.Overlaps(c.startOfBucket(bucket), c.startOfBucket(bucket+1)-1)
 }
 
 // read returns the reading of each node in w.
 func (c *cpuStats) read(w sim.Window) []cpuReading {
-	buckets, settled := c.bucketsIn(w), c.settledIn(w)
+	buckets, settled := c.bucketsIn(w), c.settledIn(w, c.cl.Span.To)
 	if buckets == nil {
 		buckets = []int{int(time.Duration(w.From+w.To) / 2 / c.cl.Span.Bucket)}
 	}
@@ -142,13 +161,15 @@ func (c *cpuStats) read(w sim.Window) []cpuReading {
 	if len(served) == 0 { // The question is about the outage itself.
 		served = buckets
 	}
-	hasSettled := c.hasSettled(settled)
+	periods := c.lastingPeriods(w)
 	all := make([]cpuReading, len(c.cl.Nodes))
 	for i := range all {
 		overall, late := c.sharesOf(i, served), c.sharesOf(i, settled)
 		all[i] = cpuReading{overall: mean(overall), settled: mean(late)}
-		if hasSettled {
-			all[i].lasting = lastingLevel(late)
+		for _, period := range periods {
+			if level := lastingLevel(c.sharesOf(i, period)); level > all[i].lasting {
+				all[i].lasting, all[i].period = level, period
+			}
 		}
 		if w == c.cl.Span.Window() && len(overall) == len(buckets) { // Unlike buckets, the counters have exact ends.
 			all[i].overall = c.nodes.utilization(i)
@@ -157,16 +178,24 @@ func (c *cpuStats) read(w sim.Window) []cpuReading {
 	return all
 }
 
-// hasSettled reports whether the given consecutive buckets can stand for the time after the run. They cannot if the
-// run ends right after the last change, or if the nodes are still working off a backlog.
-func (c *cpuStats) hasSettled(buckets []int) bool {
-	const backlog = 0.1 // as a share of the operations of one shard
-	if len(buckets) == 0 || c.timeToObserve(c.changed) > 0 {
-		return false
+// lastingPeriods returns the settled periods in w that can stand for a longer time. One cannot if the run ends right
+// after its change, or if the nodes are still working off a backlog.
+func (c *cpuStats) lastingPeriods(w sim.Window) (all [][]int) {
+	for _, end := range append([]sim.Time{c.cl.Span.To}, c.repairs...) {
+		buckets := c.settledIn(w, end)
+		if len(buckets) > 0 && c.timeToObserve(c.lastChange(end)) == 0 && !c.drainsBacklog(buckets) {
+			all = append(all, buckets)
+		}
 	}
+	return all
+}
+
+// drainsBacklog reports whether notably more operations complete than start in the given consecutive buckets.
+func (c *cpuStats) drainsBacklog(buckets []int) bool {
+	const backlog = 0.1 // as a share of the operations of one shard
 	from, to := c.startOfBucket(buckets[0]), c.startOfBucket(buckets[0]+len(buckets))
 	started, completed := float64(c.clients.all.started(from, to)), float64(c.clients.all.completed(from, to))
-	return completed-started <= backlog*started/float64(c.cl.Shape.Primaries)
+	return completed-started > backlog*started/float64(c.cl.Shape.Primaries)
 }
 
 // lastingLevel returns the mean of a series of utilizations, as far as each quarter of the series bears it out. It
@@ -207,7 +236,7 @@ func (r *Run) BusiestCPU() result.CPUUse {
 	return result.CPUUse{Node: r.cl.NodeName(node), Utilization: most}
 }
 
-// FinalCPU returns the highest mean of a node in the settled period. The utilization is 0 if there is no such period.
+// FinalCPU returns the highest mean of a node in the last settled period. The utilization is 0 if there is none.
 func (r *Run) FinalCPU() (node int, utilization float64) {
 	return r.cpu().busiest(sim.Window{To: r.cl.Span.To}, cpuReading.settledMean)
 }
@@ -227,8 +256,10 @@ func (r *Run) DecidingWindow(q result.Quantity) result.Window {
 	}
 	c, w := r.cpu(), sim.Window(r.boundsOf(q))
 	node, most := c.busiest(w, cpuReading.value)
-	if c.read(w)[node].overall == most {
+	reading := c.read(w)[node]
+	if reading.overall == most {
 		return q.Window
 	}
-	return result.Window{From: time.Duration(r.startOfBucket(c.settledIn(w)[0])), To: time.Duration(w.To)}
+	from, to := r.startOfBucket(reading.period[0]), r.startOfBucket(reading.period[0]+len(reading.period))
+	return result.Window{From: time.Duration(from), To: time.Duration(to)}
 }

@@ -448,7 +448,7 @@ func (t *thread) inheritedReads() phrase {
 	}
 	shard, _ := t.cl.Shape.ShardOf(t.node)
 	var lost []result.Ref
-	var lacksNode bool
+	var hasLostNode bool
 	var onReplicas uint64
 	for i := range t.cl.Nodes {
 		if own, _ := t.cl.Shape.ShardOf(i); own != shard {
@@ -456,14 +456,14 @@ func (t *thread) inheritedReads() phrase {
 		}
 		onReplicas += t.usage(i).ReplicaCommands
 		isAbsent, cpu := t.IsAbsent(i, at), t.s.Nodes[i].CPU
-		lacksNode = lacksNode || isAbsent
+		hasLostNode = hasLostNode || t.HasBeenAbsent(i, at)
 		// After a failover, clients may also stop reading from a node that is still running.
 		isShunned := t.utilizationOf(i) < cpu[min(t.s.Series.FirstMeasured, len(cpu)-1)]/2
 		if i != t.node && slices.Max(t.usage(i).Lookups[:]) > 0 && (isAbsent || isShunned) {
 			lost = append(lost, t.nodeRef(i))
 		}
 	}
-	if !lacksNode || lost == nil || onReplicas == 0 {
+	if !hasLostNode || lost == nil || onReplicas == 0 {
 		return nil
 	}
 	return say("also serves reads that %s used to serve", list(lost, "node"))

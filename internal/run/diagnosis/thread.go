@@ -92,7 +92,11 @@ func (p *pass) findThreads() (all []*thread) {
 				t.held = fraction(t.waiting, max(waiting, d.operations))
 			}
 			t.load()
-			all = append(all, t)
+			at := len(all)
+			if exceedsLimit && p.Window != nil && len(p.missedOn(cpuMetrics...)) == len(p.missed) {
+				at = 0 // The window is examined for this thread's load, and not for a delay.
+			}
+			all = slices.Insert(all, at, t)
 		}
 	}
 	if d.limit == 0 || d.limit >= long {
