@@ -213,6 +213,9 @@ func describeGain(r *result.Result, s, base *result.Strategy) string {
 // describeKeepingUp returns a predicate for a strategy that ends an overload, with its first objective.
 func describeKeepingUp(r *result.Result, s *result.Strategy) string {
 	msg := "keeps up with the load"
+	if s.Throttles() != nil {
+		msg = "ends the overload"
+	}
 	i := slices.IndexFunc(s.SLO.Thresholds, func(t result.Threshold) bool { return t.AtPeak && !isCalmPeak(r, t) })
 	if i < 0 {
 		i = slices.IndexFunc(s.SLO.Thresholds, func(t result.Threshold) bool {

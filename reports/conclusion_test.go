@@ -64,6 +64,8 @@ func TestConclusion(t *testing.T) {
 	spared.Improves, spared.OtherQuestion = false, []result.TradeOff{{Kind: result.EventOff, Subject: "crash"}}
 	smaller := passes("a", 2, 60)
 	smaller.TradeOffs = []result.TradeOff{{Kind: result.Machines, Value: -1}}
+	throttled := resyncs
+	throttled.Workloads = []result.Workload{{Name: "w", RateLimited: 0.9}}
 	loser := far
 	loser.Overloaded = true
 	type rows = []result.Strategy
@@ -90,6 +92,7 @@ func TestConclusion(t *testing.T) {
 		{rows{overloaded, undecided}, "No strategy clearly meets the SLO. a may keep up with the load."},
 		{rows{overloaded, unflushed}, "No strategy clearly meets the SLO. a may keep up with the load."},
 		{rows{overloaded, resyncs}, "a keeps up with the load, with the full resyncs at 0."},
+		{rows{overloaded, throttled}, "a ends the overload, with the full resyncs at 0."},
 		{rows{slow, local}, "a meets the SLO, and most operations never leave the client."},
 		{rows{overloaded, keepsUp}, "a keeps up with the load, and most operations never leave the client."},
 	} {

@@ -72,7 +72,7 @@ func seriesOf(s *result.Strategy, g Goal) *result.Series {
 // FailsFast reports whether g is a P99 that says nothing about a fault, because operations fail instead of slowing
 // down: every strategy meets its limits on latency, and its P99 stays near the level before the fault.
 func FailsFast(r *result.Result, g Goal) bool {
-	const noise = 2
+	const noise, spike = 2, 10 // for the whole run, and for one bucket, whose P99 may be that of a few operations
 	base := &r.Strategies[r.Baseline]
 	if g.Quantity.Metric != metric.P99 || g.IsZero() || base.Accounting.Fault == nil || ErrorRate(base, g) == 0 {
 		return false
@@ -82,6 +82,8 @@ func FailsFast(r *result.Result, g Goal) bool {
 		for i, p99 := range series.P99 {
 			if i == 0 || float64(i+1)*series.Bucket < base.Accounting.Fault.Trigger.AtS {
 				usual += (p99 - usual) / float64(i+1)
+			} else if p99 > spike*usual {
+				return true
 			}
 		}
 		isMissed := func(t result.Threshold) bool {
@@ -225,8 +227,12 @@ func describeWin(r *result.Result, g Goal) string {
 	if g.Quantity.IsLatency() && base.Errors.Rate >= BeyondP99 && now.Value.Mean > was.Value.Mean {
 		return "" // The baseline only looks faster because its slowest operations fail.
 	}
+	var price string
+	if throttles := winner.Throttles(); throttles != nil {
+		price = ", with " + ListTradeOffs(throttles)
+	}
 	if was.Rising {
-		return fmt.Sprintf("%s ends the overload, and %s is %s", winner.Name, g.Name, now.Text)
+		return fmt.Sprintf("%s ends the overload, and %s is %s", winner.Name, g.Name, now.Text) + price
 	}
 	if was.Limit == 0 && WithinFraction(now.Value.Mean, was.Value.Mean, 0.1) { // too little to be the message
 		return ""
@@ -235,7 +241,7 @@ func describeWin(r *result.Result, g Goal) string {
 	if now.Value.Mean > was.Value.Mean {
 		verb = "raises"
 	}
-	return fmt.Sprintf("%s %s %s from %s to %s", winner.Name, verb, g.Name, quantityText(g, was), now.Text)
+	return fmt.Sprintf("%s %s %s from %s to %s", winner.Name, verb, g.Name, quantityText(g, was), now.Text) + price
 }
 
 // describeCompliance says how many strategies stay within the limit on g. It returns "" unless all have the same limit.

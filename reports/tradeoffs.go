@@ -176,6 +176,9 @@ func formatLimitation(c result.TradeOff) string {
 	case result.WorkloadOff:
 		return "turns off the workload " + c.Subject
 	case result.RateLimited:
+		if c.AtPeak {
+			return share + " of " + c.Subject + " refused" + AtPeak
+		}
 		return share + " of " + c.Subject + " refused"
 	case result.RefusedWork:
 		return "refuses " + share + " of " + c.Subject + " in the client"

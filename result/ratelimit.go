@@ -24,9 +24,15 @@ func (s *Strategy) Demand() float64 {
 }
 
 // Throttles returns a [RateLimited] trade-off for each workload of s whose rate limit refuses a notable share.
+// The share is that of the peak if the rest of the run dilutes it.
 func (s *Strategy) Throttles() (all []TradeOff) {
+	const noise = 0.05
 	for _, w := range s.Workloads {
-		if t := (TradeOff{Kind: RateLimited, Value: w.RateLimited, Subject: w.Name}); t.RefusesMore() {
+		t := TradeOff{Kind: RateLimited, Value: w.RateLimited, Subject: w.Name}
+		if w.RateLimitedAtPeak > w.RateLimited*(1+noise) {
+			t.Value, t.AtPeak = w.RateLimitedAtPeak, true
+		}
+		if t.RefusesMore() {
 			all = append(all, t)
 		}
 	}

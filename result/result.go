@@ -373,6 +373,8 @@ type Workload struct {
 	WorkByCommand map[string]float64 `json:"work_by_command,omitempty"`
 	// share of the operations that its rate limit refuses; no other field counts them
 	RateLimited float64 `json:"rate_limited,omitzero"`
+	// that share in the period of [Strategy.Peak]
+	RateLimitedAtPeak float64 `json:"rate_limited_at_peak,omitzero"`
 	// share of the operations that clients refuse without asking a node
 	Refused   float64 `json:"refused,omitzero"`
 	StaleRate float64 `json:"stale_rate,omitzero"`                   // share of its reads that returned stale data

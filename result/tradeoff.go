@@ -13,8 +13,9 @@ type TradeOff struct {
 	// as much as before, but find less.
 	Needs float64 `json:"needs,omitzero"`
 	Unit  string  `json:"unit,omitzero"`
-	// For RateLimited, Baseline is the share that the baseline refuses.
+	// For RateLimited, Baseline is the share that the baseline refuses. With AtPeak, both are shares of the peak.
 	Baseline float64 `json:"baseline,omitzero"`
+	AtPeak   bool    `json:"at_peak,omitzero"`
 }
 
 // A TradeOffKind identifies a trade-off and the unit of its value.

@@ -1,6 +1,7 @@
 package plots
 
 import (
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -186,5 +187,18 @@ func TestStampedeFallsBehindTheOfferedLoad(t *testing.T) {
 	checkLabelCount(t, c, "Job time", 0)
 	if lines := findShapes(c, pen{ink, 0.9, true}); len(lines) != 2 {
 		t.Errorf("got %d lines for the offered load, want one for each strategy", len(lines))
+	}
+}
+
+func TestP99ShowsABriefSpike(t *testing.T) {
+	c := findChart(t, simulate(t, "retried-failover"), "p99")
+	checkLabelCount(t, c, "stay fast", 0)
+	findLabel(t, c, "P99 (log scale)")
+}
+
+func TestTitleStatesRefusalsAtThePeak(t *testing.T) {
+	c := findChart(t, simulate(t, "throttled-peak"), "p99")
+	if !regexp.MustCompile(`, with 6[5-7]% of checkout refused at the peak$`).MatchString(c.Title) {
+		t.Errorf("got the title %q", c.Title)
 	}
 }

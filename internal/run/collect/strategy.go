@@ -100,8 +100,8 @@ func (r *Run) completeSeries(s *result.Strategy) {
 	}
 }
 
-// Peak returns the measurements of the run in a window between two fixed times.
-func (r *Run) Peak(w result.Window) *result.Peak {
+// AddPeak gives s the measurements of the run in a window between two fixed times.
+func (r *Run) AddPeak(s *result.Strategy, w result.Window) {
 	measure := func(id metric.ID) result.Mean {
 		return result.One(r.Value(result.Quantity{Metric: id, Window: w}))
 	}
@@ -119,10 +119,13 @@ func (r *Run) Peak(w result.Window) *result.Peak {
 			}
 			peak.Offered += own.Offered
 			peak.Refusals += own.Refusals()
+			if own.RateLimited > 0 {
+				s.Workload(workload.Spec.Name).RateLimitedAtPeak = own.RateLimited
+			}
 		}
 	}
 	_, peak.CPU = r.cpu().busiest(sim.Window{From: sim.Time(w.From), To: sim.Time(w.To)}, cpuReading.value)
-	return peak
+	s.Peak = peak
 }
 
 // AddWorkloadSeries gives a time series to each workload of s that is a job, or that one of the conditions names.

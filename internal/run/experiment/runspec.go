@@ -342,7 +342,7 @@ func (p *runSpec) run(
 	out := &sample{Strategy: *m.Strategy(), fingerprint: m.Fingerprint(), operations: m.Operations(),
 		events: m.Events(), dumps: m.Dumps()}
 	if window, ok := p.strategy.Settings.PeakWindow(); ok {
-		out.Peak = m.Peak(window)
+		m.AddPeak(&out.Strategy, window)
 	}
 	out.Cost.Buffered = max(out.Cost.Buffered, p.longestBuffering(m))
 	m.AddWorkloadSeries(&out.Strategy, slos)

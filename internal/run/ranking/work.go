@@ -63,6 +63,9 @@ func (c comparison) throttles() []result.TradeOff {
 	for i, t := range all {
 		if was := c.ref.Workload(t.Subject); was != nil {
 			all[i].Baseline = was.RateLimited
+			if t.AtPeak {
+				all[i].Baseline = was.RateLimitedAtPeak
+			}
 		}
 	}
 	return all
