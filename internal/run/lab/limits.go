@@ -31,19 +31,16 @@ func consumerLimits(s *scenario.Settings) (limits []threshold.Threshold) {
 }
 
 // LimitingRefusals returns t with default limits that keep it from passing at a higher load merely by refusing that
-// load. A workload that already exceeds its rate limit is held there on purpose, so it is exempt as long as another
-// can grow. A limit that the scenario states replaces the default.
+// load. A limit that the scenario states replaces the default.
 func (t Trial) LimitingRefusals() Trial {
 	const most = 0.01
 	s, stated := t.Settings(), t.Limits
-	canGrow := func(w scenario.Workload) bool { return w.Admitted(s.PeakRate(&w)) == s.PeakRate(&w) }
 	for _, w := range s.Workloads {
-		isExempt := !canGrow(w) && slices.ContainsFunc(s.Workloads, canGrow)
 		isStated := slices.ContainsFunc(stated, func(l threshold.Threshold) bool {
 			q := l.Quantity
 			return q.Metric == metric.RateLimited && cmp.Or(q.Selector["workload"], w.Name) == w.Name
 		})
-		if w.IsThrottled() && !isExempt && !isStated {
+		if w.IsThrottled() && !isStated {
 			t.Limits = append(slices.Clip(t.Limits), AtMost(metric.RateLimited, most).ForWorkload(w.Name))
 		}
 	}
