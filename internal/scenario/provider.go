@@ -24,6 +24,10 @@ func providerOf(t *catalog.NodeType) string {
 
 // applyProviderDefaults gives the settings that tree lacks the values that the managed service starts with.
 func (b *binder) applyProviderDefaults(tree *value, s *Settings) {
+	// A service decides which shard each node belongs to, and deletes the nodes of a shard that it has emptied.
+	if s.Provider() != "" && !tree.has("cluster.allow_replica_migration") {
+		s.Cluster.AllowReplicaMigration = false
+	}
 	for path, data := range catalog.ServiceOf(s.Provider()).Defaults {
 		if table, key, _ := strings.Cut(path, "."); !tree.has(path) {
 			b.table(valueOf(tree.at("node.type"), patch.Set(patch.Key(table), patch.Set(patch.Key(key), data))), s, "")
