@@ -27,6 +27,7 @@ type Migration struct {
 	Event          string           // name of the scenario event that started the task
 	Started, Ended sim.Time         // Ended is sim.Never while the task is running
 	Plan           []migration.Move // nil for a repair
+	Drained        []slots.Owner    // the primaries that a drain empties
 	Slots          int              // slots in the plan
 	Moved          int              // slots moved, or repaired in the case of a fix
 	Keys           int64

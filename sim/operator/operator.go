@@ -152,6 +152,9 @@ func (o *Operator) Refuse(now sim.Time, t *Task, reason string) {
 func (o *Operator) newJob(now sim.Time, t *Task) *job {
 	j := &job{Migration: Migration{Event: t.Event, Started: now, Ended: sim.Never}, event: t.Number, tool: t.Tool,
 		pace: t.Pace}
+	if t.Method == Drain {
+		j.Drained = t.Nodes
+	}
 	o.jobs = append(o.jobs, j)
 	return j
 }

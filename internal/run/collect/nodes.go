@@ -240,12 +240,36 @@ func (ns *nodeStats) ioThreadUtilization(i int) float64 {
 	return ratio(ns.counters(i).IOThreadBusy.Seconds(), ns.seconds()*threads)
 }
 
-// machines returns the number of hosts used by the initial and added nodes.
+// machines returns the number of hosts used by the nodes that are kept.
 func (ns *nodeStats) machines() int {
 	if n := ns.cl.Config.Placement.Machines; n > 0 {
-		return min(n, ns.started())
+		return min(n, ns.kept())
 	}
-	return ns.started()
+	return ns.kept()
+}
+
+// kept returns the number of nodes that are needed after the run. Those of a drained shard are not, unless they may
+// become replicas in another one. It goes by the plans, because a run may cover only a stretch of a migration.
+func (ns *nodeStats) kept() int {
+	nodes := ns.started()
+	if ns.cl.Config.Control.AllowReplicaMigration {
+		return nodes
+	}
+	shardOf, isEmpty := ns.cl.Shape.PrimaryOf(), map[slots.Owner]bool{}
+	for _, g := range ns.cl.Operator.Migrations() {
+		for _, node := range g.Drained {
+			isEmpty[shardOf[node]] = migrationFailed(g) == 0
+		}
+		for _, move := range g.Plan {
+			isEmpty[shardOf[move.Target]] = false
+		}
+	}
+	for _, shard := range shardOf {
+		if shard != slots.None && isEmpty[shard] {
+			nodes--
+		}
+	}
+	return nodes
 }
 
 // started returns the number of initial and added nodes.

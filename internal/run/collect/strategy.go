@@ -344,7 +344,7 @@ func (r *Run) cost() result.Cost {
 		Primaries:    r.cl.Shape.Primaries,
 		Replicas:     r.cl.Shape.Replicas,
 		Machines:     r.nodes.machines(),
-		SharingNodes: r.nodes.started() - r.nodes.machines(),
+		SharingNodes: r.nodes.kept() - r.nodes.machines(),
 		Proxies:      r.cl.Config.Proxy.Pods,
 		IOThreads:    r.cl.Config.Node.IOThreads - 1,
 		Durability:   r.cl.Config.Node.Durability(),
