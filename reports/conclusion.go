@@ -39,7 +39,7 @@ func conclude(r *result.Result) (choice, price string) {
 	if lead.SLO.Verdict == result.Fail { // It is not recommended, and the table has its trade-offs.
 		return gain + ".", ""
 	}
-	return gain + ".", describePrice(lead, base)
+	return gain + ".", describePrice(lead, base) + describeAftermath(lead, base)
 }
 
 // describeRefusals returns a sentence, with a leading space, if s meets the SLO while its rate limits refuse work.
@@ -338,6 +338,10 @@ func slowerWorkloads(s, base *result.Strategy) (all []string) {
 			from, to := formatLatency(was), formatLatency(w.Latency.P99.Mean)
 			all = append(all, fmt.Sprintf("P99 of %s up from %s to %s", w.Name, from, to))
 		}
+	}
+	if len(all) > 1 && len(all) == len(base.Workloads) {
+		from, to := formatLatency(base.Latency.P99.Mean), formatLatency(s.Latency.P99.Mean)
+		return []string{fmt.Sprintf("P99 of the whole run up from %s to %s", from, to)}
 	}
 	return all
 }

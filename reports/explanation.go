@@ -43,7 +43,8 @@ func Explanation(r *result.Result, title string) (lines []doc.Line) {
 		priced := *s
 		priced.Caveats = nil
 		priced.TradeOffs = slices.DeleteFunc(slices.Clone(s.TradeOffs), result.TradeOff.IsCondition)
-		if price := describePrice(&priced, base); price != "" || !strings.HasPrefix(title, fix+" ") {
+		price := describePrice(&priced, base) + describeAftermath(s, base)
+		if price != "" || !strings.HasPrefix(title, fix+" ") {
 			lines = append(lines, line("Fix", fix+"."+price))
 		}
 	}

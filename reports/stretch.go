@@ -34,7 +34,7 @@ func projectedLines(rows []*result.Strategy) (lines []doc.Line) {
 	var worst messageGroups
 	for _, s := range rows {
 		names = append(names, s.ProjectedWork()...)
-		if s.CPUAfterMigration >= minNotableShare {
+		if s.HasProjectedMigration() && s.CPUAfterMigration >= minNotableShare {
 			cpu := text.Percent(s.CPUAfterMigration) + " CPU"
 			if len(rows) > 1 {
 				cpu += " with " + s.Name
@@ -55,4 +55,14 @@ func projectedLines(rows []*result.Strategy) (lines []doc.Line) {
 		msg += " Afterward, the busiest node is at " + text.List(after) + "."
 	}
 	return append([]doc.Line{line(projectedLabel, msg)}, worst.lines("")...)
+}
+
+// describeAftermath returns a sentence, with a leading space, about the state that s reaches by moving slots. It
+// returns "" if base moves slots too, because the question is then about the migration itself.
+func describeAftermath(s, base *result.Strategy) string {
+	if s.P99AfterMigration == 0 || s.HasProjectedMigration() || len(base.Migrations) > 0 {
+		return ""
+	}
+	return fmt.Sprintf(" After the migration, the busiest node settles at %s CPU, and the P99 latency at %s.",
+		text.Percent(s.CPUAfterMigration), formatLatency(s.P99AfterMigration))
 }

@@ -248,8 +248,10 @@ type Strategy struct {
 	// Stretch is the part of a migration or a job that the figures describe, because it misses limits that the start
 	// of that work does not. It is nil if they describe the start.
 	Stretch *Stretch `json:"stretch,omitempty" seeds:"some"`
-	// CPUAfterMigration is the utilization of the busiest main thread after a projected migration, or 0.
+	// CPUAfterMigration is the utilization of the busiest main thread once the migrations are over, or 0.
 	CPUAfterMigration float64 `json:"cpu_after_migration,omitzero" seeds:"nonzero"`
+	// P99AfterMigration is the P99 latency at that time. It is 0 unless they were simulated as a whole.
+	P99AfterMigration float64 `json:"p99_after_migration_us,omitzero" seeds:"nonzero"`
 	// Projected lists the quantities of thresholds whose values are projected from such parts.
 	Projected []Quantity `json:"projected,omitempty" seeds:"some"`
 

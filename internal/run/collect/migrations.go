@@ -3,6 +3,7 @@ package collect
 import (
 	"cmp"
 	"math"
+	"slices"
 	"time"
 
 	"hotslot/internal/scenario/threshold"
@@ -108,4 +109,24 @@ func (r *Run) migrations() (all []result.Migration) {
 		all = append(all, out)
 	}
 	return all
+}
+
+// afterMigrations returns the busiest CPU and the P99 latency in the settled period. Both are 0 unless the run has
+// migrations, and covers them and that period.
+func (r *Run) afterMigrations() (cpu, p99 float64) {
+	all := r.cl.Operator.Migrations()
+	isPartial := func(g *operator.Migration) bool { return !succeeded(g) || g.Projected > 0 }
+	if len(all) == 0 || slices.ContainsFunc(all, isPartial) {
+		return 0, 0
+	}
+	settled := r.cpu().settledIn(r.cl.Span.Window())
+	if !r.cpu().hasSettled(settled) {
+		return 0, 0
+	}
+	p99 = r.clients.p99(r.startOfBucket(settled[0]), r.cl.Span.To).Mean
+	if math.IsNaN(p99) {
+		return 0, 0
+	}
+	_, cpu = r.FinalCPU()
+	return cpu, p99
 }

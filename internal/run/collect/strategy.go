@@ -51,6 +51,7 @@ func (r *Run) Strategy() *result.Strategy {
 	}
 	s.Accounting = result.Accounting{Events: r.eventRecords(), Fault: r.faultStory()}
 	r.completeSeries(s)
+	s.CPUAfterMigration, s.P99AfterMigration = r.afterMigrations()
 	s.Breakdown.Slowest = breakdown(r.clients.all.latency.Slowest(0.99))
 	if len(r.cl.Timeline.Events) > 0 {
 		s.Control = r.meter("").control()
