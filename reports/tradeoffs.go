@@ -146,6 +146,8 @@ func formatTradeOff(c result.TradeOff) string {
 		return "another server version"
 	case result.FewerReplicas:
 		return text.Plural(n, "fewer replica") + " per primary"
+	case result.LessHardware:
+		return text.Percent(1-n) + " of the " + cmp.Or(hardwareNames[c.Subject], c.Subject)
 	case result.MoreHardware:
 		name := cmp.Or(hardwareNames[c.Subject], c.Subject)
 		if n == 0 {

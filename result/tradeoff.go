@@ -47,6 +47,7 @@ const (
 	WritesLost      TradeOffKind = "lost-writes"
 	FewerReplicas   TradeOffKind = "fewer-replicas" // replicas per primary that are given up
 	MoreHardware    TradeOffKind = "more-hardware"  // multiple of the baseline's amount; 0 if the limit is lifted
+	LessHardware    TradeOffKind = "less-hardware"  // share of the baseline's amount that is given up
 	SplitKeys       TradeOffKind = "split-keys"     // no value
 	DroppedTag      TradeOffKind = "dropped-tag"    // shards or copies lack the hash tag that is the subject; no value
 	RenamedKeys     TradeOffKind = "renamed-keys"   // no value

@@ -202,7 +202,7 @@ func (k TradeOffKind) validate() error {
 	return oneOf(k, Machines, Nodes, Proxies, IOThreads, ClientProcesses, CommandsPerOperation, CommandsPerRead,
 		CommandsPerWrite, StoredKeys, Memory, LocalCache, Invalidations, DatabaseReads, EvictedKeys, StaleReads,
 		LostDurability, BufferedWrites, CrossSlotErrors, WritesLost, FewerReplicas, MoreHardware, RenamedKeys,
-		SplitKeys, DroppedTag, OtherVersion, RepeatedIncrements, LessData, MoreMisses,
+		SplitKeys, DroppedTag, OtherVersion, RepeatedIncrements, LessData, MoreMisses, LessHardware,
 		LessWork, WorkloadOff, RefusedWork, FailingWork, DroppedJobs, LostMessages, OtherLoad, EventOff,
 		EventChanged, WindowChanged, OtherPurpose, OtherAssumption, RateLimited)
 }

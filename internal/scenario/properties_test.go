@@ -107,5 +107,5 @@ func TestHardware(t *testing.T) {
 func exceeds(h, other result.Hardware) bool {
 	s := &result.Strategy{Hardware: h}
 	ranking.NewBaseline(&result.Strategy{Hardware: other}).Assess(s)
-	return len(s.TradeOffs) > 0
+	return slices.ContainsFunc(s.TradeOffs, func(t result.TradeOff) bool { return t.Kind != result.LessHardware })
 }

@@ -55,6 +55,7 @@ func (c comparison) tradeOffs() []result.TradeOff {
 		add(result.StoredKeys, ifHigher(s.Cost.StoredKeys/ref.Cost.StoredKeys, 1))
 	}
 	all = append(all, moreHardware(s.Hardware, ref.Hardware)...)
+	all = append(all, lessHardware(s.Hardware, ref.Hardware)...)
 	add(result.LocalCache, s.Cost.CachedBytes)
 	add(result.Invalidations, s.Cost.Invalidations)
 	if s.Cost.OriginRate > costTolerance*ref.Cost.OriginRate {
@@ -120,6 +121,16 @@ func moreHardware(is, was result.Hardware) (all []result.TradeOff) {
 			all = append(all, result.TradeOff{Kind: result.Memory, Value: factor})
 		case factor > 0 || !isLimited:
 			all = append(all, result.TradeOff{Kind: result.MoreHardware, Value: factor, Subject: path})
+		}
+	}
+	return all
+}
+
+// lessHardware returns the limited resources of which the strategy's machines have less than the baseline's.
+func lessHardware(is, was result.Hardware) (all []result.TradeOff) {
+	for _, path := range slices.Sorted(maps.Keys(was)) {
+		if ifHigher(was[path], is[path]) > 0 {
+			all = append(all, result.TradeOff{Kind: result.LessHardware, Value: 1 - is[path]/was[path], Subject: path})
 		}
 	}
 	return all
