@@ -1,6 +1,7 @@
 package reports
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -74,8 +75,9 @@ func nameConditions(all []string) string {
 
 // concluded returns the strategy whose conditions the [Conclusion] gives, if any.
 func concluded(r *result.Result) []*result.Strategy {
-	if _, price := conclude(r); price != "" && r.Lead() != nil && !r.Lead().Idle {
-		return []*result.Strategy{r.Lead()}
+	s := cmp.Or(r.Lead(), cheaperChoice(r))
+	if _, price := conclude(r); price != "" && s != nil && !s.Idle {
+		return []*result.Strategy{s}
 	}
 	return nil
 }

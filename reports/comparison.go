@@ -19,6 +19,9 @@ func Charted(r *result.Result) (all []Goal) {
 		all = []Goal{P99(r), Throughput(r)}
 	}
 	goals := Goals(r)
+	if i := slices.IndexFunc(goals, func(g Goal) bool { return describeSaving(r, g) != "" }); i >= 0 {
+		return slices.Insert(all, 0, goals[i])
+	}
 	for _, g := range slices.Concat(Objectives(r), goals) {
 		isSame := func(other Goal) bool { return other.Quantity.Equal(g.Quantity) }
 		if slices.ContainsFunc(all, isSame) || slices.ContainsFunc(goals, isSame) {

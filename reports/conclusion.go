@@ -21,9 +21,13 @@ func Conclusion(r *result.Result) string {
 // conclude returns the two parts of the [Conclusion]. The price starts with a space, unless it is empty.
 func conclude(r *result.Result) (choice, price string) {
 	base, lead := &r.Strategies[r.Baseline], r.Lead()
+	cheaper := cheaperChoice(r)
 	switch {
 	case base.SLO.Doubts.Has(result.InventedInput):
 		return DescribeInvented(&r.Scenario.Evidence), ""
+	case cheaper != nil:
+		choice = base.Name + " " + describeOutcome(base) + ". So does " + cheaper.Name + doubtClause(&cheaper.SLO) + "."
+		return choice, describePrice(cheaper, base)
 	case lead == nil && (len(r.Strategies) == 1 || base.SLO.IsMet()):
 		return base.Name + " " + describeOutcome(base) + ".", describeRefusals(base)
 	case lead == nil, lead.Overloaded && !lead.SLO.IsMet() && !base.SLO.IsMet() && anyStrategy(r, passes):
@@ -271,7 +275,10 @@ func describePrice(s, base *result.Strategy) string {
 		after = " This works only " + text.List(conditions) + "."
 	}
 	after += describeSlowerJobs(s, base)
-	isNoPrice := func(t result.TradeOff) bool { return t.IsCondition() || savesMachines(t) }
+	isNoPrice := func(t result.TradeOff) bool {
+		isFreeUpgrade := (t.Kind == result.MoreHardware || t.Kind == result.Memory) && extraCost(s, base) < 0
+		return t.IsCondition() || savesMachines(t) || isFreeUpgrade
+	}
 	own := describeTradeOffs(
 		slices.DeleteFunc(slices.Clone(s.TradeOffs), isNoPrice),
 		slices.DeleteFunc(s.Caveats.Catches(), isCondition),

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"hotslot/internal/metric"
 	"hotslot/internal/text"
 	"hotslot/reports/doc"
 	"hotslot/result"
@@ -36,6 +37,33 @@ func extraCost(s, other *result.Strategy) float64 {
 		return 0
 	}
 	return is - was
+}
+
+// cheaperChoice returns the first strategy that does the baseline's work for less money, within the SLO and with
+// headroom. It returns nil unless the baseline meets the SLO too, and no strategy improves on it.
+func cheaperChoice(r *result.Result) *result.Strategy {
+	base := &r.Strategies[r.Baseline]
+	if r.Lead() != nil || !base.SLO.IsMet() {
+		return nil
+	}
+	for _, s := range r.Ordered() {
+		isEquivalent := len(s.OtherQuestion) == 0 && !s.SkipsWork() &&
+			!s.Caveats.Has(result.BreaksPurpose, result.LastResort, result.DataRisk)
+		if passes(s) && isEquivalent && !s.LacksHeadroom() && extraCost(s, base) < 0 {
+			return s
+		}
+	}
+	return nil
+}
+
+// describeSaving says what the [cheaperChoice] saves. It returns "" if there is none, or g is not the cost.
+func describeSaving(r *result.Result, g Goal) string {
+	s := cheaperChoice(r)
+	if s == nil || g.Quantity.Metric != metric.Cost {
+		return ""
+	}
+	return fmt.Sprintf("%s lowers %s from %s to %s",
+		s.Name, g.Name, totalCost(r.Strategies[r.Baseline].Cost.Monthly), totalCost(s.Cost.Monthly))
 }
 
 // describeExtraCost formats an [extraCost] that is not 0, as in "$150 more per month".

@@ -28,7 +28,7 @@ func Finding(r *result.Result, g Goal) string {
 		return fmt.Sprintf("%s of operations fail, but the rest stay fast: %s is at most %s",
 			errors, g.Name, all[len(all)-1].Text)
 	case limitVerdict(base, g) == result.Pass:
-		return cmp.Or(describeCompliance(r, g), describeRange(r, g))
+		return cmp.Or(describeSaving(r, g), describeCompliance(r, g), describeRange(r, g))
 	}
 	return cmp.Or(describeWin(r, g), describeCompliance(r, g), describeService(r, g), describeNoRecovery(r, g),
 		describeRange(r, g))

@@ -185,6 +185,8 @@ func formatObjective(s *result.Strategy, t *result.Threshold) string {
 		return value + " (misses in " + text.Plural(t.FailedSeeds, "seed") + ")"
 	case t.Quantity.Equal(result.QuantityOf(metric.ErrorsRate)):
 		return value + topErrorKind(s.Errors)
+	case t.Quantity.Equal(result.QuantityOf(metric.Cost)):
+		return cmp.Or(totalCost(s.Cost.Monthly), value)
 	default:
 		return value
 	}

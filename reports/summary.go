@@ -58,14 +58,14 @@ func columns(r *result.Result, conditions map[string][]string) []column {
 			all = append(all, c)
 		}
 	}
-	for _, c := range explainingColumns(r) {
+	cost := column{header: "MONTHLY COST", metric: metric.Cost, showIfIdle: true,
+		cell: func(s *result.Strategy) string { return totalCost(s.Cost.Monthly) }}
+	for _, c := range append(explainingColumns(r), cost) {
 		if !slices.ContainsFunc(all, func(shown column) bool { return shown.metric == c.metric }) {
 			all = append(all, c)
 		}
 	}
-	cost := func(s *result.Strategy) string { return totalCost(s.Cost.Monthly) }
 	return append(all,
-		column{header: "MONTHLY COST", showIfIdle: true, cell: cost},
 		column{header: "TRADE-OFFS", showIfIdle: true, cell: func(s *result.Strategy) string {
 			return tradeOffCell(s, &r.Strategies[r.Baseline], all, conditions[s.Name])
 		}})
