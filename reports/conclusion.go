@@ -435,7 +435,7 @@ func noteLines(r *result.Result, rows []*result.Strategy) []doc.Line {
 	if note := latencyNote(r); note != "" {
 		lines = append(lines, line("NOTE", note))
 	}
-	return append(lines, assumedLines(r)...)
+	return slices.Concat(lines, assumedLines(r), bandwidthLines(rows))
 }
 
 // describeReason says why a group of strategies with the same kind of problem misses the SLO, and names a setting

@@ -206,3 +206,20 @@ func laterVersion(s *result.StrategyChanges) *result.Strategy {
 	later.SLO.Doubts = s.Doubts
 	return &later
 }
+
+// bandwidthLines says that bandwidth is unlimited, if a strategy that meets the SLO uses more than a small cloud
+// machine can sustain.
+func bandwidthLines(rows []*result.Strategy) []doc.Line {
+	const gigabit = 125e6 // in bytes
+	var all []string
+	for _, s := range rows {
+		if s.SLO.IsMet() && s.UnlimitedTraffic > gigabit {
+			all = append(all, text.Count.Short(s.UnlimitedTraffic/gigabit)+" Gbit/s with "+s.Name)
+		}
+	}
+	if all == nil {
+		return nil
+	}
+	return []doc.Line{line("ASSUMED",
+		"Bandwidth is unlimited, unless network.node_bandwidth is set. A node peaks at "+text.FirstFew(all)+".")}
+}

@@ -248,6 +248,8 @@ type Strategy struct {
 	// Stretch is the part of a migration or a job that the figures describe, because it misses limits that the start
 	// of that work does not. It is nil if they describe the start.
 	Stretch *Stretch `json:"stretch,omitempty" seeds:"some"`
+	// UnlimitedTraffic is the highest rate of any node in one direction for 100 ms, or 0 if bandwidth has a limit.
+	UnlimitedTraffic float64 `json:"unlimited_traffic_bytes_per_s,omitzero"`
 	// CPUAfterMigration is the utilization of the busiest main thread once the migrations are over, or 0.
 	CPUAfterMigration float64 `json:"cpu_after_migration,omitzero" seeds:"nonzero"`
 	// P99AfterMigration is the P99 latency at that time. It is 0 unless they were simulated as a whole.

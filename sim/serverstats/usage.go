@@ -18,6 +18,8 @@ type Usage struct {
 	sampler   sampler
 	busy      busyTracker
 
+	peakIn, peakOut peakTracker
+
 	Counters
 	Windows sim.Tallies[Counters] // Counters itself, and the same for each of Meter.Windows
 
@@ -284,9 +286,32 @@ func (u *Usage) RecordQueryRead(at sim.Time) {
 	}
 }
 
+// peakInterval is the time over which [Usage.PeakTraffic] is averaged.
+const peakInterval = 100 * time.Millisecond
+
+// A peakTracker finds the most bytes that are transferred in one peakInterval.
+type peakTracker struct {
+	end         sim.Time // of the current interval
+	bytes, most int64
+}
+
+func (p *peakTracker) add(at sim.Time, bytes int64) {
+	if at >= p.end {
+		p.end, p.bytes = at.Add(peakInterval), 0
+	}
+	p.bytes += bytes
+	p.most = max(p.most, p.bytes)
+}
+
+// PeakTraffic returns the highest rate at which the node has read or written for 100 ms, in bytes per second.
+func (u *Usage) PeakTraffic() float64 {
+	return float64(max(u.peakIn.most, u.peakOut.most)) / peakInterval.Seconds()
+}
+
 // RecordRead counts bytes read from a connection.
 func (u *Usage) RecordRead(at sim.Time, bytes int64) {
 	u.Total.BytesIn += bytes
+	u.peakIn.add(at, bytes)
 	for c := range u.Windows.At(at) {
 		c.BytesIn += bytes
 	}
@@ -296,6 +321,7 @@ func (u *Usage) RecordRead(at sim.Time, bytes int64) {
 // stay is the time since its request arrived; otherwise stay is 0.
 func (u *Usage) RecordWrite(at sim.Time, bytes int64, stay time.Duration) {
 	u.Total.BytesOut += bytes
+	u.peakOut.add(at, bytes)
 	for c := range u.Windows.At(at) {
 		c.BytesOut += bytes
 		c.ResidenceTime += stay

@@ -51,6 +51,9 @@ func (r *Run) Strategy() *result.Strategy {
 	}
 	s.Accounting = result.Accounting{Events: r.eventRecords(), Fault: r.faultStory()}
 	r.completeSeries(s)
+	if c.Network.NodeBandwidth == 0 {
+		s.UnlimitedTraffic = slices.Max(r.nodes.each(func(i int) float64 { return r.nodes.usage(i).PeakTraffic() }))
+	}
 	s.CPUAfterMigration, s.P99AfterMigration = r.afterMigrations()
 	s.Breakdown.Slowest = breakdown(r.clients.all.latency.Slowest(0.99))
 	if len(r.cl.Timeline.Events) > 0 {
