@@ -268,6 +268,8 @@ func describeCompliance(r *result.Result, g Goal) string {
 		count[verdict]++
 		if verdict == result.Pass && g.Quantity.IsLatency() && s.Errors.Rate >= BeyondP99 {
 			suffix = ofSuccesses
+		} else if verdict == result.Pass && oftenExceedsLimit(s, g) {
+			suffix = cmp.Or(suffix, " overall (not at all times)")
 		}
 	}
 	passed, total := count[result.Pass], len(finished(r))
@@ -296,6 +298,20 @@ func describeCompliance(r *result.Result, g Goal) string {
 		}
 	}
 	return fmt.Sprintf("%s %s %s%s", who, g.Name, bound, suffix)
+}
+
+// oftenExceedsLimit reports whether g is the P99 of a whole run, and exceeds its limit for a notable share of the time.
+func oftenExceedsLimit(s *result.Strategy, g Goal) bool {
+	if g.Quantity.Metric != metric.P99 || g.Quantity.HasWindow() {
+		return false
+	}
+	series, above := seriesOf(s, g), 0.0
+	for i, p99 := range series.P99 {
+		if i >= series.FirstMeasured && p99 > g.Readings[s.Name].Limit {
+			above += series.Bucket
+		}
+	}
+	return above > minNotableShare*series.MeasuredSeconds()
 }
 
 // sortedReadings returns the known values of g, lowest first.
