@@ -28,6 +28,9 @@ func describeLayout(l result.Layout) string {
 		msg += ", all in one slot"
 	} else if l.Slots > 1 {
 		msg += fmt.Sprintf(", in %d slots", l.Slots)
+		if l.Crowded > 0 {
+			msg += fmt.Sprintf(", with %d on one primary", l.Crowded)
+		}
 	}
 	if len(l.Workloads) > 1 {
 		msg += ", used by " + text.List(l.Workloads)

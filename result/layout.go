@@ -9,5 +9,6 @@ type Layout struct {
 	Last       string   `json:"last"`                 // name of the last part
 	IsSpread   bool     `json:"is_spread,omitzero"`   // the suffixes are chosen, and not consecutive
 	Slots      int      `json:"slots,omitzero"`       // hash slots that the parts are in; 0 without Redis Cluster
+	Crowded    int      `json:"crowded,omitzero"`     // most parts that start on one primary, if over a fair share
 	DroppedTag string   `json:"dropped_tag,omitzero"` // the hash tag of Key, if the parts do not have it
 }

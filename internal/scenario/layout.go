@@ -97,11 +97,28 @@ func (s *Settings) Layouts() (all []result.Layout) {
 			for _, name := range parts {
 				used[int(slots.Of(name))] = true
 			}
-			l.Slots = len(used)
+			l.Slots, l.Crowded = len(used), s.Cluster.crowding(parts)
 		}
 		all = append(all, l)
 	}
 	return all
+}
+
+// crowding returns [result.Layout.Crowded] for the given keys. It returns 0 if their owners depend on the load.
+func (c *Cluster) crowding(keys []string) (most int) {
+	if c.BalancesLoad() || c.BalancesMemory() {
+		return 0
+	}
+	owners, held := new(c.Topology()).Table(), map[slots.Owner]int{}
+	for _, key := range keys {
+		owner := owners[slots.Of(key)]
+		held[owner]++
+		most = max(most, held[owner])
+	}
+	if fair := (len(keys) + c.Primaries - 1) / c.Primaries; most <= fair {
+		return 0
+	}
+	return most
 }
 
 // PurposeOf returns the purpose of w or, if it states none, that of the workload whose shards or copies it uses.
