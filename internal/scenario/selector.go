@@ -49,7 +49,7 @@ func ParseSelector(text string) (fault.Selector, error) {
 	switch p.Kind = kind; {
 	case !known || strings.Contains(text, "N"):
 		return fault.Selector{}, fmt.Errorf(`unknown target %q. Examples: "primary 0", "primaries 0 to 9", `+
-			`"replica 0.1", "primary of key foo", "zone 1", "all"`, text)
+			`"replica 0.1", "added 0", "primary of key foo", "zone 1", "all"`, text)
 	case form == "clients":
 		p.I = -1 // all zones
 	case form == "replica N of slot N":
