@@ -137,7 +137,7 @@ var nodeRequirements = []requirement{
 var clientRequirements = []requirement{
 	{"client.", `read_from initial_slot_map on_moved max_redirects asking refresh_* check_replicas when_disconnected
 		close_stale_connections subscribe_to_sentinels reconnect_tick known_nodes_only seed_nodes forgets_seeds
-		known_addresses_only old_address_timeout notification_delay retry_same_node retries_limit_wait`,
+		known_addresses_only old_address_timeout notification_delay retry_same_node retries_limit_wait failing_timeout`,
 		"behind a proxy, which routes the commands. Use the [proxy] table instead",
 		func(u *usage) bool { return u.Proxy.Pods == 0 }},
 	{"client.", `stateless cpu_per_slot_map pool.connect_* pool.keep_* pool.initial_size pool.backoff*
@@ -171,7 +171,7 @@ var clientRequirements = []requirement{
 		func(u *usage) bool {
 			return u.Client.Timeout > 0 && u.Client.BlockingCommands == client.BlockingExtended
 		}},
-	{"client.", "read_from check_replicas", withoutReplicas, (*usage).mayReplicate},
+	{"client.", "read_from check_replicas failing_timeout", withoutReplicas, (*usage).mayReplicate},
 	{"client.", "refresh_synchronized", "without client.refresh_interval", func(u *usage) bool {
 		return u.Client.RefreshInterval > 0
 	}},
@@ -186,7 +186,7 @@ var clientRequirements = []requirement{
 		delays := u.Client.RetryDelays
 		return u.Client.Retries > 0 || u.hasSlots() && (delays.Has(wire.Moved) || delays.Has(wire.Ask))
 	}},
-	{"client.", "retry_on retry_reads_only retry_reply_timeouts_only retry_same_node batch_retries",
+	{"client.", "retry_on retry_reads_only retry_reply_timeouts_only retry_same_node batch_retries failing_timeout",
 		"without client.retries = 1 or more",
 		func(u *usage) bool { return u.Client.Retries > 0 }},
 	{"client.", "retry_backoff* retry_jitter", "without client.retries = 1 or more",

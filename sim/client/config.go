@@ -74,6 +74,8 @@ type Config struct {
 
 	TCPUserTimeout time.Duration `toml:"tcp_user_timeout" toml-proxy:"-" bare:"ms" range:"0s to 24h" about:"close a connection whose host acknowledges nothing for this long (TCP_USER_TIMEOUT); with 0, Linux takes 15 minutes"`
 
+	FailingTimeout time.Duration `toml:"failing_timeout" advanced:"true" toml-proxy:"-" range:"0s to 1h" about:"cluster: with replica reads, retry an unreachable node once, and then read from other nodes for this long"`
+
 	CheckReplicas bool `toml:"check_replicas" about:"when loading the slot map, skip replicas that INFO replication shows are not in sync"`
 
 	SubscribeToSentinels bool `toml:"subscribe_to_sentinels" default:"true" about:"sentinel: subscribe to failover notifications, or find the new primary on reconnecting; off for a library on a managed service"`

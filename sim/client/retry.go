@@ -214,6 +214,10 @@ func (c *Client) retryInFlight(now sim.Time, k call) bool {
 // scheduleRetry retries the given part of k after a backoff, using m as the timer.
 func (c *Client) scheduleRetry(now sim.Time, k call, index uint16, err wire.Status, ref sim.Ref, m *wire.Message) {
 	p := k.suspend(index, ref, m)
+	m.Status = err // for resend
+	if p.retries > 0 && c.suspectsNode(k, err) {
+		c.markAsFailing(now, k.op.process, p.node)
+	}
 	p.retries++
 	for n := range k.gen().recorder.Tallies.At(now) {
 		n.Retries++
@@ -254,11 +258,12 @@ func (c *Client) retry(now sim.Time, ref sim.Ref, m *wire.Message) {
 }
 
 // resend sends a suspended part again. It is routed by the current slot map,
-// unless it was queued for a particular node's connection, or Config.RetrySameNode applies.
+// unless it was queued for a particular node's connection, or Config.RetrySameNode or Config.FailingTimeout applies.
 func (c *Client) resend(now sim.Time, k call, index uint16, ref sim.Ref, m *wire.Message) {
 	p := &k.parts()[index]
 	staysOnNode := p.reconnecting && !c.followsPrimary() || c.cfg.RetrySameNode && c.shape.Sentinels > 0
-	if !staysOnNode {
+	isSecondChance := p.retries == 1 && c.suspectsNode(k, m.Status)
+	if !staysOnNode && !isSecondChance {
 		c.route(k, p)
 	}
 	c.newAttempt(k, index, ref, m)

@@ -58,6 +58,11 @@ func newRouter(cfg *Config, shape *Topology, net *network.Network, seed uint64) 
 // policy returns the read policy of op's workload.
 func (r *router) policy(op *operation) ReadFrom { return cmp.Or(op.gen.ReadFrom, r.readFrom) }
 
+// mayUseReplica reports whether op is a read that its policy lets a replica serve.
+func (r *router) mayUseReplica(op *operation) bool {
+	return !r.primaryOnly && !op.Command.NeedsPrimary() && r.policy(op).UsesReplicas()
+}
+
 // target chooses the node for a command of op, given its slot and retry count. It also
 // reports whether slot map m lists that node as a replica. A command for an unassigned
 // slot goes to a random seed node.
@@ -66,7 +71,7 @@ func (r *router) target(m *slotMap, op *operation, slot slots.Slot, retries uint
 	switch {
 	case owner == slots.None:
 		return r.seedNodes[sim.Below(r.draws.fallback.At(uint64(op.ID)<<8^uint64(retries)), len(r.seedNodes))], false
-	case r.primaryOnly || op.Command.NeedsPrimary() || !r.policy(op).UsesReplicas():
+	case !r.mayUseReplica(op):
 		return sim.ActorID(owner), false
 	case r.policy(op).probesLatency() || r.policy(op).Zonal():
 		return r.byRank(m, op, owner, retries)

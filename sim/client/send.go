@@ -86,6 +86,9 @@ func (c *Client) route(k call, p *part) {
 		slotMap = &k.batch().slotMap
 	}
 	p.node, p.toReplica = c.router.target(slotMap, op, k.firstKey(p).Slot, p.retries)
+	if len(c.failing) > 0 && c.router.mayUseReplica(op) {
+		c.avoidFailing(slotMap, op, k.firstKey(p).Slot, p)
+	}
 	if c.links.reconnects && c.router.policy(op).UsesReplicas() && !op.Command.NeedsPrimary() {
 		c.avoidDisconnected(slotMap, op.process, k.firstKey(p).Slot, p)
 	}

@@ -200,6 +200,7 @@ var features = []feature{
 		client.library = "go-redis" | "ioredis" | "redis-py" | "jedis" | "lettuce"
 		client.timeout = "100ms" | "1s"
 		client.subscribe_to_sentinels = true | false
+		client.failing_timeout = "0s" | "1s"
 		client.retry_same_node = true | false
 		client.retries = 0 | 3
 		client.retry_reply_timeouts_only = true | false

@@ -21,7 +21,7 @@ const notAdjustable = `client.library client.processes client.cpu_per_* client.i
 	cluster.placement cluster.sentinels node.max_*_per_cycle node.io_threads node.cpu_period node.cpu_burst
 	node.client_output_buffer_limit_normal* node.client_output_buffer_limit_pubsub* node.client_output_*_soft_time
 	node.maxmemory_policy node.lfu_* node.tracking_table_max_keys
-	client.retries_limit_wait client.retry_reply_timeouts_only`
+	client.retries_limit_wait client.retry_reply_timeouts_only client.failing_timeout`
 
 func TestEverySettingIsClassified(t *testing.T) {
 	for _, s := range slices.Concat(scenario.AllSettings()...) {
