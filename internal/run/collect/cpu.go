@@ -178,16 +178,24 @@ func (c *cpuStats) read(w sim.Window) []cpuReading {
 	return all
 }
 
-// lastingPeriods returns the settled periods in w that can stand for a longer time. One cannot if the run ends right
-// after its change, or if the nodes are still working off a backlog.
+// lastingPeriods returns the results of lastingPeriod for the end of the run and of each fault.
 func (c *cpuStats) lastingPeriods(w sim.Window) (all [][]int) {
 	for _, end := range append([]sim.Time{c.cl.Span.To}, c.repairs...) {
-		buckets := c.settledIn(w, end)
-		if len(buckets) > 0 && c.timeToObserve(c.lastChange(end)) == 0 && !c.drainsBacklog(buckets) {
+		if buckets := c.lastingPeriod(w, end); buckets != nil {
 			all = append(all, buckets)
 		}
 	}
 	return all
+}
+
+// lastingPeriod returns the settled period of w before end, or nil if that cannot stand for a longer time. It cannot if
+// the run ends right after its change, or if the nodes are still working off a backlog.
+func (c *cpuStats) lastingPeriod(w sim.Window, end sim.Time) []int {
+	buckets := c.settledIn(w, end)
+	if len(buckets) == 0 || c.timeToObserve(c.lastChange(end)) != 0 || c.drainsBacklog(buckets) {
+		return nil
+	}
+	return buckets
 }
 
 // drainsBacklog reports whether notably more operations complete than start in the given consecutive buckets.

@@ -119,8 +119,8 @@ func (r *Run) afterMigrations() (cpu, p99 float64) {
 	if len(all) == 0 || slices.ContainsFunc(all, isPartial) {
 		return 0, 0
 	}
-	settled := r.cpu().settledIn(r.cl.Span.Window())
-	if !r.cpu().hasSettled(settled) {
+	settled := r.cpu().lastingPeriod(r.cl.Span.Window(), r.cl.Span.To)
+	if settled == nil {
 		return 0, 0
 	}
 	p99 = r.clients.p99(r.startOfBucket(settled[0]), r.cl.Span.To).Mean
