@@ -59,6 +59,8 @@ type Options struct {
 	Settling Settling
 	// MaxEvents, unless it is 0, ends a run that has had more events than this with [cluster.ErrTooLarge].
 	MaxEvents uint64
+	// MaxBacklog does the same for the messages that are in flight or waiting at one time, which bounds their memory.
+	MaxBacklog int
 	// OnAdvance, if not nil, is called now and then during each simulation, with the name of its strategy, the share
 	// of it that is done, and the wall-clock time that this has taken. Concurrent runs call it concurrently.
 	OnAdvance func(strategy string, share float64, elapsed time.Duration)

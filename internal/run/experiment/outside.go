@@ -38,7 +38,7 @@ func (p *runSpec) with(o Outside) *runSpec {
 
 // drive runs cl to its end.
 func (p *runSpec) drive(ctx context.Context, cl *cluster.Cluster) error {
-	cl.MaxEvents = p.maxEvents
+	cl.MaxEvents, cl.MaxBacklog = p.maxEvents, p.maxBacklog
 	if p.onAdvance != nil {
 		start := time.Now()
 		cl.OnAdvance = func(share float64) { p.onAdvance(p.strategy.Name, share, time.Since(start)) }

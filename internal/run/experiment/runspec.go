@@ -59,6 +59,7 @@ type runSpec struct {
 	slos       []result.Condition
 	checked    func(checker.Coverage)               // see Options.Checked
 	maxEvents  uint64                               // see Options.MaxEvents
+	maxBacklog int                                  // see Options.MaxBacklog
 	onAdvance  func(string, float64, time.Duration) // see Options.OnAdvance
 	outside    Outside                              // may be nil
 	longWork   longWorkPolicy
@@ -326,7 +327,8 @@ func (p *runSpec) run(
 	}
 	p = p.with(o.Outside)
 	p.longWork = longWork
-	p.checked, p.maxEvents, p.onAdvance = o.Checked, o.MaxEvents, o.OnAdvance
+	p.checked, p.onAdvance = o.Checked, o.OnAdvance
+	p.maxEvents, p.maxBacklog = o.MaxEvents, o.MaxBacklog
 	m, builder, err := p.measure(ctx, seed, o.Dumps, o.Playback)
 	if err != nil {
 		if m != nil && o.Events {

@@ -150,6 +150,7 @@ type job struct {
 	operations float64
 	isProbe    bool
 	maxEvents  uint64
+	maxBacklog int
 	settling   experiment.Settling
 
 	done, total int // runs
@@ -198,7 +199,8 @@ func (l *Lab) plan(trials []Trial) (jobs []*job, err error) {
 	operations, runs := 0.0, 0
 	for _, t := range trials {
 		j := &job{key: t.key(), isProbe: t.kind == result.LightFailureRun || t.kind == result.ShortRun}
-		j.maxEvents, j.settling = t.MaxEvents, t.Settling
+		j.maxEvents, j.maxBacklog = t.MaxEvents, t.MaxBacklog
+		j.settling = t.Settling
 		if l.paid[j.key] || slices.ContainsFunc(jobs, func(other *job) bool { return other.key == j.key }) {
 			continue
 		}
@@ -252,7 +254,8 @@ func (l *Lab) simulate(ctx context.Context, jobs []*job) error {
 		if j.isProbe { // No page shows it, and its recording would stay in memory.
 			own.Playback = nil
 		}
-		own.MaxEvents, own.Settling = j.maxEvents, j.settling
+		own.MaxEvents, own.MaxBacklog = j.maxEvents, j.maxBacklog
+		own.Settling = j.settling
 		own.Progress = func(done, total int) { report(j, done, total) }
 		j.result, j.err = l.results.get(ctx, j.key, func() (*result.Result, error) {
 			return l.options.Simulate(ctx, j.scenario, own)

@@ -19,11 +19,12 @@ import (
 // A Trial is a variant of a scenario, with a kind of run, its seeds and the limits that it must meet. Methods with a
 // value receiver return a changed copy. The loader validates their changes when a [Lab] runs the trial.
 type Trial struct {
-	Name      string // of the strategy in its result; if empty, it is named after its kind
-	Seed      uint64 // of the first run
-	Seeds     int
-	Limits    []threshold.Threshold // take the place of the SLO
-	MaxEvents uint64                // of each run; see [experiment.Options]
+	Name       string // of the strategy in its result; if empty, it is named after its kind
+	Seed       uint64 // of the first run
+	Seeds      int
+	Limits     []threshold.Threshold // take the place of the SLO
+	MaxEvents  uint64                // of each run; see [experiment.Options]
+	MaxBacklog int                   // likewise
 	// Settling is [experiment.KeepDoubts] in the result of [NewTrial], because a search settles only its answer.
 	Settling experiment.Settling
 
@@ -238,8 +239,8 @@ func (t *Trial) key() trialKey {
 		limits = append(limits, l.Expr, l.Low, l.IsDefault)
 	}
 	v := &t.variant
-	return trialKey{t.base, experiment.Hash(t.name(), t.kind, t.Seed, t.Seeds, t.MaxEvents, t.Settling, limits,
-		v.Base, v.Shared.Strings(), t.changes().Strings(), v.Alignment, v.Abridgment, t.pilot)}
+	return trialKey{t.base, experiment.Hash(t.name(), t.kind, t.Seed, t.Seeds, t.MaxEvents, t.MaxBacklog, t.Settling,
+		limits, v.Base, v.Shared.Strings(), t.changes().Strings(), v.Alignment, v.Abridgment, t.pilot)}
 }
 
 // hasOtherSeeds reports whether t lacks some of the seeds of its scenario.

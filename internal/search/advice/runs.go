@@ -46,12 +46,17 @@ func (c *control) cost() float64 {
 
 // limited returns t, a variation of c, with a budget. A run that takes many times the work that its settings explain
 // has a storm of retries or connections. That is no fix, and could take minutes to simulate.
+//
+// Nor is one in which more commands wait at once than c sends in all. That happens if a split turns each read into a
+// hundred, and their backlog would take gigabytes.
 func (c *control) limited(t lab.Trial) lab.Trial {
 	const factor, least = 8, 2_000_000 // The latter is in events, and takes a second or two.
 	// Workers that a problem holds back do more once it is cured, which only the estimate of the operations allows for.
 	operations := t.Operations() / float64(t.Seeds)
 	explained := max(c.events, c.events*operations/c.operations, eventsPerOperation*operations)
 	t.MaxEvents = uint64(max(least, factor*explained))
+	const leastBacklog = 1_000_000 // messages, which take about 300 MB
+	t.MaxBacklog = int(max(leastBacklog, c.operations, c.events/eventsPerOperation))
 	return t
 }
 
