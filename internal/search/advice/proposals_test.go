@@ -116,3 +116,15 @@ func TestProposalsRestOnDeclaredFacts(t *testing.T) {
 		}
 	}
 }
+
+// The older cache.r5.xlarge is a little cheaper.
+func TestLargerNodeStaysInItsFamily(t *testing.T) {
+	_, all := runAndPropose(t, `duration = "1s"
+cluster.kind = "standalone"
+node.type = "cache.r7g.large"
+slo = "memory.utilization.max < 90%"
+workload.w = { kind = "keys", keys = "k:%d", total_size = "9.8GB", value_size = "1MB", rate = "20/s" }`)
+	if got := all["larger-node"].Settings.Get("node.type"); got != "cache.r7g.xlarge" {
+		t.Errorf("got the node type %v, want cache.r7g.xlarge", got)
+	}
+}

@@ -438,7 +438,7 @@ var capacityMitigations = []mitigation{{
 	name:         "larger-node",
 	relieves:     resources{resource.Cores, resource.Link, resource.Memory},
 	when:         "the scenario names a node type, and a larger one has more of the resource that ran out",
-	change:       "use the cheapest node type that has enough of that resource",
+	change:       "use a larger node of the same family, or of another if none has enough of that resource",
 	tradeOff:     "changing the node type replaces every node",
 	addsCapacity: true,
 	apply:        (*problem).largerNode,
@@ -623,7 +623,7 @@ func (p *problem) coresPerNode() int {
 func (p *problem) hasNodeType() bool { return p.Node.Hardware != nil }
 
 // largerNode returns the cheapest node type that has enough of the exhausted resource, and at least today's memory
-// and speed. Without prices, it prefers the smallest of the current family.
+// and speed. It leaves the current family only if no size of that is enough. Without prices, it takes the smallest.
 func (p *problem) largerNode() edit {
 	if !p.hasNodeType() {
 		return edit{}
@@ -665,8 +665,8 @@ func (p *problem) largerNode() edit {
 	price := func(t *catalog.NodeType) float64 { return cmp.Or(t.Prices[engine].Amount, math.Inf(1)) }
 	best := slices.MinFunc(enough, func(a, b *catalog.NodeType) int {
 		return cmp.Or(
-			cmp.Compare(price(a), price(b)),
 			ranking.TrueFirst(slices.Contains(family, a), slices.Contains(family, b)),
+			cmp.Compare(price(a), price(b)),
 			cmp.Compare(a.Memory, b.Memory),
 		)
 	})
