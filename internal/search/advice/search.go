@@ -226,7 +226,7 @@ func (s *search) prepare(c *Candidate) bool {
 		}
 	}
 	d, known := diff.Of(s.today, settings, chosen), c.caveats()
-	for _, caveat := range d.Caveats {
+	for _, caveat := range d.Caveats.With(lostReplicas(s.today, settings)) {
 		if !slices.Contains(known, caveat) {
 			c.last().Caveats = c.last().Caveats.With(caveat)
 		}
@@ -236,6 +236,18 @@ func (s *search) prepare(c *Candidate) bool {
 		return t.Kind != result.WindowChanged && !slices.Contains(c.asksForLess(), t.Subject)
 	})
 	return c.isOwn() || !asksOtherwise && !d.Caveats.Has(result.BreaksPurpose)
+}
+
+// lostReplicas returns a caveat if some shard is left with fewer replicas, so that the machines saved do not put the
+// option before a fix that keeps them. Package diff has the caveat for giving up all replicas.
+func lostReplicas(before, after *scenario.Settings) result.Caveat {
+	was, is := &before.Cluster, &after.Cluster
+	for shard := range min(was.Primaries, is.Primaries) {
+		if is.Replicas.Max() > 0 && is.Replicas.Of(shard) < was.Replicas.Of(shard) {
+			return result.Caveat{Kind: result.DataRisk, Text: "a shard survives fewer failures"}
+		}
+	}
+	return result.Caveat{}
 }
 
 // asksForLess returns the names of the workloads for which c leaves out work on purpose.

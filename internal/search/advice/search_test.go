@@ -378,3 +378,27 @@ func TestEffectOfAClientSettingIsAnAction(t *testing.T) {
 		t.Errorf("the effect is not in words:\n%s", report)
 	}
 }
+
+// The strategy saves machines, and I/O threads alone are enough.
+func TestSavingsDoNotLead(t *testing.T) {
+	for name, test := range map[string]struct {
+		change string
+		p99    time.Duration // with that change
+	}{
+		"needless part":             {"primaries = 2", 20 * ms},
+		"needless loss of replicas": {"replicas = 1", ms},
+	} {
+		t.Run(name, func(t *testing.T) {
+			f := formula(func(r run) outcome {
+				o := fastIf(r.Node.IOThreads > 1, rule.Load)
+				if r.Cluster.Primaries < 3 || r.Cluster.Replicas.Max() < 2 {
+					o.p99 = min(o.p99, test.p99)
+				}
+				o.fault = &result.Fault{Recovered: true}
+				return o
+			})
+			a := f.find(t, writes+"cluster.replicas = 2\n[strategy.baseline]\n[strategy.small]\ncluster."+test.change)
+			checkFacts(t, adviceFacts(a), "Has: first io-threads\nHas: tried small .*")
+		})
+	}
+}

@@ -51,6 +51,9 @@ func (s *standings) ranked() (listed []*Candidate) {
 	})
 	combinations := map[result.Verdict]int{}
 	for _, c := range all {
+		if !c.Result.IsRefuted() && slices.ContainsFunc(all, c.addsToSolution) {
+			continue
+		}
 		isNeedless := slices.ContainsFunc(all, func(part *Candidate) bool {
 			return part != c && part.isPartOf(c) && !s.achievesMore(c, part)
 		})
@@ -63,6 +66,15 @@ func (s *standings) ranked() (listed []*Candidate) {
 		}
 	}
 	return listed
+}
+
+// addsToSolution reports whether c is a solution with further mitigations, which are needless even if they save money.
+func (c *Candidate) addsToSolution(part *Candidate) bool {
+	if len(part.Proposals) >= len(c.Proposals) || !part.isSolution() {
+		return false
+	}
+	// With a smaller amount than the solution has, c may need the rest.
+	return isSameChange(c.changes(), c.changes().Merge(part.changes()))
 }
 
 // leaders returns the candidates to recommend: those of [firstChoices], and the best throttle that meets the SLO. A

@@ -293,13 +293,15 @@ var persistenceMitigations = []mitigation{{
 	name:     "fewer-replicas",
 	relieves: resources{resource.Replication, resource.ClusterBus, resource.Link},
 	when:     "primaries have several replicas, and clients do not read from them",
-	change:   "keep one replica per primary",
-	tradeOff: "after a failover, the shard has no replica until the old primary returns",
+	change:   "keep fewer replicas, but at least one per primary",
+	tradeOff: "a shard with one replica has none after a failover, until the old primary returns",
 	apply: func(p *problem) edit {
 		needed := p.Node.MinReplicasToWrite > 0 ||
 			p.anyWorkload(func(w *scenario.Workload) bool { return w.WaitReplicas > 0 })
-		return set("cluster.replicas", 1).
-			onlyIf(p.Cluster.Replicas.Max() > 1 && !p.ReadsFromReplicas() && !needed)
+		old := p.Cluster.Replicas.Max()
+		n := [maxStrength + 1]int{old - 1, old / 2, 1}[p.strength]
+		return set("cluster.replicas", n).describe("keep %s per primary", text.Plural(n, "replica")).
+			onlyIf(old > 1 && !p.ReadsFromReplicas() && !needed)
 	},
 }}
 

@@ -43,7 +43,8 @@ func Pick[T any](t testing.TB, quick, slow T) T {
 }
 
 // Files runs test as a subtest for each file in dir that matches pattern. The files in
-// the subdirectory "slow" belong to the slow tier. It fails if dir has no such files.
+// the subdirectory "slow" belong to the slow tier, and those in "full" to the full tier. The latter
+// are for costly originals of cases that a cheaper test covers. It fails if dir has no such files.
 func Files(t *testing.T, dir, pattern string, test func(t *testing.T, file string)) {
 	t.Helper()
 	quick, err := filepath.Glob(filepath.Join(dir, pattern))
@@ -51,6 +52,9 @@ func Files(t *testing.T, dir, pattern string, test func(t *testing.T, file strin
 		t.Fatalf("no files in %s match %s (error: %v)", dir, pattern, err)
 	}
 	slow, _ := filepath.Glob(filepath.Join(dir, "slow", pattern)) // the pattern is valid
+	if full, _ := filepath.Glob(filepath.Join(dir, "full", pattern)); full != nil {
+		slow = Corpus(t, slow, slices.Concat(slow, full))
+	}
 	for i, file := range slices.Concat(quick, slow) {
 		t.Run(filepath.Base(file), func(t *testing.T) {
 			if i >= len(quick) {
