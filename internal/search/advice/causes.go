@@ -34,7 +34,8 @@ func (a *advisor) findCauses() error {
 	hasSetting := func() bool {
 		return slices.ContainsFunc(all, func(e *removal) bool { return e.isSufficient() && e.Settings != nil })
 	}
-	hasFault := a.original.Result.Accounting.Fault != nil // Having no failover avoids its harm, but explains nothing.
+	// Being unable to fail over explains nothing, even if the failover is false or never completes.
+	hasFault := a.original.Result.Accounting.Fault != nil || failsOver(a.original.Result)
 	for _, step := range []struct {
 		matches    func(variation) bool
 		isNeedless func() bool
@@ -225,7 +226,7 @@ func (a *advisor) testSettings(matches func(test) bool) (*removal, error) {
 	tests := slices.DeleteFunc(slices.Clone(a.sweep.tests), func(t test) bool {
 		isLuck := !t.isHit && a.screen.relief(t.outcome) >= notable && t.outcome.SLO.IsMet()
 		isHarmful := optionOf(t) >= 0 && ranked[optionOf(t)].Result.IsRefuted() && !t.changes[0].isStated
-		return !matches(t) || isLuck || isHarmful
+		return !matches(t) || isLuck || isHarmful || a.screen.lacksTrigger(t.outcome)
 	})
 	if len(tests) == 0 {
 		return nil, nil

@@ -11,6 +11,7 @@ import (
 	"hotslot/internal/scenario/diff"
 	"hotslot/internal/scenario/threshold"
 	"hotslot/result"
+	"hotslot/sim/fault"
 )
 
 // This file is the first stage of the search. Package diagnosis says where the operations of a run waited or failed.
@@ -102,12 +103,38 @@ type removal struct {
 }
 
 // newRemoval measures the outcome of a run without a suspect. It returns nil if the run proves nothing.
-func (o *objective) newRemoval(s result.Suspect, outcome *result.Strategy) *removal {
-	if outcome == nil || o.symptom(outcome) == nil || o.mayHideProblem(outcome) {
+func (c *control) newRemoval(s result.Suspect, outcome *result.Strategy) *removal {
+	if outcome == nil || c.symptom(outcome) == nil || c.mayHideProblem(outcome) {
 		return nil
 	}
-	s.Value, s.Share = *o.symptom(outcome), o.relief(outcome)
+	s.Value, s.Share = *c.symptom(outcome), c.relief(outcome)
+	if s.Without == nil && c.lacksTrigger(outcome) { // Leaving out a part is how the trigger is found.
+		return nil
+	}
 	return &removal{s, outcome}
+}
+
+// lacksTrigger reports whether an event has set off a failover or a migration in the run with the problem, but not in
+// s. Then s avoids the harm without explaining it. A false failover is no trigger, but a problem with its own cause.
+func (c *control) lacksTrigger(s *result.Strategy) bool {
+	lacksFailover := failsOver(c.was) && !failsOver(s) && c.was.Diagnostic(result.Minor, rule.FalseFailover) == nil
+	return slices.ContainsFunc(c.trial.Settings().Events, func(e fault.Event) bool {
+		if e.When.Never() || e.When.Alert != nil { // An alert responds to the problem.
+			return false
+		}
+		lacksMigration := movesSlots(c.was, e.Name) && !movesSlots(s, e.Name)
+		return lacksMigration || lacksFailover && e.Do.Has(fault.Promotes|fault.CausesOutage)
+	})
+}
+
+// failsOver reports whether a replica is promoted in s.
+func failsOver(s *result.Strategy) bool { return s.Control != nil && s.Control.Promotions.Mean > 0 }
+
+// movesSlots reports whether the named event has slots to move in s.
+func movesSlots(s *result.Strategy, event string) bool {
+	return slices.ContainsFunc(s.Migrations, func(m result.Migration) bool {
+		return m.Event == event && m.SlotsPlanned.Mean > 0
+	})
 }
 
 func (e *removal) isSufficient() bool { return e != nil && e.Share >= sufficient }
