@@ -66,6 +66,7 @@ var shortfalls = map[result.Term]string{
 	result.ByMargin:   "leaves a smaller margin",
 
 	result.ByCondition: "has a caveat",
+	result.ByLongFault: "does not help if the fault lasts longer",
 }
 
 // decisionLines says why the winner of r has won, if the runner-up meets the SLO too.

@@ -15,6 +15,7 @@ type CaveatKind string
 const (
 	SideEffect  CaveatKind = "side-effect" // it always has this price, which does not affect the order
 	Conditional CaveatKind = "condition"   // it works or is safe only if something holds that no run can check
+	BriefFault  CaveatKind = "brief-fault" // it helps with the fault as stated, but not with a longer one
 	DataRisk    CaveatKind = "data-risk"   // it can lose or duplicate data
 	// it gives up security or all persistence, needs downtime, or the client library has no option for it
 	LastResort    CaveatKind = "last-resort"
@@ -55,7 +56,8 @@ func (c Caveats) Of(kind CaveatKind) (texts []string) {
 
 // Catches returns the texts of all caveats but the side effects, starting with the heaviest.
 func (c Caveats) Catches() []string {
-	return slices.Concat(c.Of(FailedRetest), c.Of(BreaksPurpose), c.Of(LastResort), c.Of(DataRisk), c.Of(Conditional))
+	return slices.Concat(c.Of(FailedRetest), c.Of(BreaksPurpose), c.Of(LastResort), c.Of(DataRisk),
+		c.Of(BriefFault), c.Of(Conditional))
 }
 
 // IsRefuted reports whether s has failed a [Retest].

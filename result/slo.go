@@ -89,6 +89,7 @@ const (
 	ByDoubt       Term = "doubt"       // see [SLO.IsInDoubt]
 	ByHeadroom    Term = "headroom"    // see [Strategy.LacksHeadroom]
 	ByDataRisk    Term = "data-risk"   // it does not put data at risk
+	ByLongFault   Term = "long-fault"  // it also helps if the fault lasts longer
 	ByCost        Term = "cost"
 	ByMachines    Term = "machines"  // takes the place of ByCost if larger machines beat more of them
 	ByCondition   Term = "condition" // see [Strategy.HasCatch]

@@ -195,7 +195,7 @@ func (v Verdict) validate() error { return oneOf(v, "", Pass, Fail, Inconclusive
 func (w Misplacement) validate() error { return oneOf(w, Duplicated, Stranded, Missing) }
 
 func (k CaveatKind) validate() error {
-	return oneOf(k, SideEffect, Conditional, DataRisk, LastResort, BreaksPurpose, FailedRetest)
+	return oneOf(k, SideEffect, Conditional, BriefFault, DataRisk, LastResort, BreaksPurpose, FailedRetest)
 }
 
 func (k TradeOffKind) validate() error {

@@ -237,7 +237,8 @@ func (b *Baseline) margin(s *result.Strategy) (steps []float64) {
 
 // A Price holds the terms of the order that further changes to a strategy rarely improve.
 type Price struct {
-	RisksData bool
+	RisksData       bool
+	NeedsBriefFault bool // see [result.BriefFault]
 	// Cost is in steps of 2% of the baseline's price, because the cost of traffic between zones varies from run to
 	// run. Without prices, each machine is a step, and one with more memory or nodes counts as that many times
 	// more. Larger machines add half a step.
@@ -251,6 +252,7 @@ const stepsPerPrice = 50
 func (p Price) key() key {
 	return key{
 		holds(result.ByDataRisk, !p.RisksData),
+		holds(result.ByLongFault, !p.NeedsBriefFault),
 		{result.ByCost, []float64{p.Cost}},
 		holds(result.ByCondition, !p.HasCatch),
 	}
@@ -265,6 +267,7 @@ func (p Price) Less(other Price) bool {
 // With returns the least that p becomes with more caveats and, if addsCapacity is set, more or larger machines.
 func (p Price) With(caveats result.Caveats, addsCapacity bool) Price {
 	p.RisksData = p.RisksData || caveats.Has(result.DataRisk)
+	p.NeedsBriefFault = p.NeedsBriefFault || caveats.Has(result.BriefFault)
 	p.HasCatch = p.HasCatch || caveats.Catches() != nil
 	if addsCapacity {
 		p.Cost += 0.5

@@ -14,8 +14,9 @@
 //     ones, until it finds that a shorter node timeout and topology-refresh are enough together. In a short scenario,
 //     every option gets a plain run instead, and the screen only serves to sweep the settings.
 //  4. Confirm (confirm.go, causes.go). The one or two leaders get a plain run, a test of their recovery from other
-//     failures, and a longer run with a new seed. If one fails, the third stage resumes. Finally, a finding or a
-//     setting is called the problem only if a plain run without it covers most of the way to the limit.
+//     failures, a longer run with a new seed, and one with a longer fault. If one fails, the third stage resumes.
+//     Finally, a finding or a setting is called the problem only if a plain run without it covers most of the way to
+//     the limit.
 //
 // Every figure and verdict in the result comes from a plain run, and package ranking orders the options. A change that
 // is not always safe has a caveat. One that changes the question, or gives up a guarantee that a workload's purpose

@@ -226,7 +226,10 @@ func (a *advisor) testSettings(matches func(test) bool) (*removal, error) {
 	tests := slices.DeleteFunc(slices.Clone(a.sweep.tests), func(t test) bool {
 		isLuck := !t.isHit && a.screen.relief(t.outcome) >= notable && t.outcome.SLO.IsMet()
 		isHarmful := optionOf(t) >= 0 && ranked[optionOf(t)].Result.IsRefuted() && !t.changes[0].isStated
-		return !matches(t) || isLuck || isHarmful || a.screen.lacksTrigger(t.outcome)
+		// If a better option exists, one that bridges a brief fault has only kept the problem from starting.
+		onlyBridges := optionOf(t) > 0 && ranked[optionOf(t)].Result.Caveats.Has(result.BriefFault) &&
+			!ranked[0].Result.Caveats.Has(result.BriefFault)
+		return !matches(t) || isLuck || isHarmful || onlyBridges || a.screen.lacksTrigger(t.outcome)
 	})
 	if len(tests) == 0 {
 		return nil, nil

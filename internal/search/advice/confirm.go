@@ -5,6 +5,7 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"time"
 
 	"hotslot/internal/patch"
 	"hotslot/internal/run/lab"
@@ -13,10 +14,11 @@ import (
 	"hotslot/internal/scenario/threshold"
 	"hotslot/internal/text"
 	"hotslot/result"
+	"hotslot/sim/fault"
 )
 
 // This file is the fourth stage of the search. An option is recommended only after a plain run, a test of its recovery
-// from failures, and a longer run with a new seed.
+// from failures, a longer run with a new seed, and one with a longer fault.
 
 // confirmLeaders puts the options that the report would recommend or name through those runs. The next best takes the
 // place of one that fails.
@@ -96,7 +98,9 @@ func (a *advisor) runPlain(c *Candidate) error {
 func (a *advisor) retest(c *Candidate) error {
 	var runs result.Retest
 	var failure string
-	tests := []func(*Candidate, *result.Retest) (string, error){a.compareRecoveries, a.rerun, a.testDoubts}
+	tests := []func(*Candidate, *result.Retest) (string, error){
+		a.compareRecoveries, a.rerun, a.testDoubts, a.prolongFaults,
+	}
 	for _, test := range tests {
 		var err error
 		if failure, err = test(c, &runs); lab.CannotRun(err) {
@@ -110,6 +114,9 @@ func (a *advisor) retest(c *Candidate) error {
 	}
 	inSearch := cmp.Or(c.screened, c)
 	c.retest, inSearch.retest, inSearch.stuckOn = &runs, &runs, c.stuckOn
+	if c.Result.Caveats.Has(result.BriefFault) {
+		return a.search.resume()
+	}
 	if failure == "" {
 		return nil
 	}
@@ -199,6 +206,67 @@ func (a *advisor) runLonger(t lab.Trial, later []laterLimit) (*result.Result, er
 		t.Limits = append(slices.Clip(t.Limits), l.Threshold)
 	}
 	return a.run(t)
+}
+
+// prolongFaults runs c with longer faults, because it may only bridge those of the scenario, as a backlog does a short
+// break. If it then misses the objective and is no better than the original strategy, it gets a caveat that puts it
+// behind the options that still help. That is no failure, because a long fault may defeat every option.
+func (a *advisor) prolongFaults(c *Candidate, _ *result.Retest) (failure string, err error) {
+	extra, worst := extraFaultTime(a.original.Settings), a.plain.worst
+	if longerFaults(c.Settings, extra) == nil || worst == nil || a.plain.isMissedBy(c.Result) {
+		return "", nil
+	}
+	run := func(t lab.Trial) (*result.Strategy, error) {
+		s := t.Settings()
+		t = withFreshSeeds(t, 1).With(longerFaults(s, extra)).Lasting(s.Duration + extra)
+		r, err := a.run(a.plain.limited(t))
+		if err != nil {
+			return nil, err
+		}
+		return &r.Strategies[0], nil
+	}
+	now, err := run(c.trial)
+	if err != nil || !a.plain.isMissedBy(now) {
+		return "", err
+	}
+	was, err := run(a.original.trial)
+	if err != nil {
+		return "", err
+	}
+	if t := was.SLO.Find(worst.Quantity); t == nil || ranking.Objective(t, was, now) != result.IsBetter {
+		clause := "the problem returns if the fault lasts " + text.Seconds(extra.Seconds()) + " longer"
+		c.addCaveat(result.Caveat{Kind: result.BriefFault, Text: clause})
+	}
+	return "", nil
+}
+
+// extraFaultTime returns by how much to prolong the faults of s: all the time that a rerun adds, but at most half of
+// the pause between the occurrences of one that repeats.
+func extraFaultTime(s *scenario.Settings) time.Duration {
+	extra := (longer - 1) * s.Duration
+	for _, e := range s.Events {
+		if pause := e.Random.Every.Mean() - e.For; e.For > 0 && pause > 0 && !e.When.Never() {
+			extra = min(extra, pause/2)
+		}
+	}
+	return extra
+}
+
+// longerFaults returns the patch that delays the end of each unplanned fault of s, or nil if none has an end.
+func longerFaults(s *scenario.Settings, extra time.Duration) (p patch.Patch) {
+	for _, e := range s.Events {
+		endsFault := e.Do == fault.DoHeal || e.Do == fault.DoResume
+		switch event := patch.Event(e.Name); {
+		case !e.Do.Has(fault.Fault) || e.Planned || e.When.Never():
+		case e.For > 0:
+			p = p.Set(event.Join("for"), e.For+extra)
+		case endsFault && e.When.After == "" && e.When.Alert == nil:
+			p = p.Set(event.Join("at"), time.Duration(e.When.At)+extra)
+		case endsFault:
+			p = p.Set(event.Join("delay"), time.Duration(e.When.At)+extra)
+		}
+	}
+	return p
 }
 
 // hasEpisodes reports whether c has an event or a periodic job.

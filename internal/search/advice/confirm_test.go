@@ -2,8 +2,10 @@ package advice
 
 import (
 	"testing"
+	"time"
 
 	"hotslot/internal/patch"
+	"hotslot/internal/rule"
 	"hotslot/internal/run/lab"
 	"hotslot/result"
 )
@@ -48,5 +50,42 @@ client.library = "go-redis"`, patch.Set("cluster.down_after", "1500ms"))
 	}
 	if !slo.Doubts.With(result.Informs).Has("slower-library") {
 		t.Errorf("got the doubts %+v, want one that informs about the library", slo.Doubts)
+	}
+}
+
+// I/O threads are the cheaper fix, and both fixes are enough for the fault as it is stated.
+func TestFaultIsProlonged(t *testing.T) {
+	const (
+		freeze  = `event.e = { at = "1s", do = "freeze", node = "primary 0"`
+		timed   = freeze + `, for = "100ms" }`
+		resumed = freeze + " }\n" + `event.end = { do = "resume", node = "primary 0", `
+		caveat  = "io-threads caveat: the problem returns if the fault lasts 2 s longer"
+		yields  = "Has: first more-primaries\nHas: " + caveat
+	)
+	for name, test := range map[string]struct {
+		events             string
+		threads, primaries time.Duration // P99 with a longer fault
+		want               string
+	}{
+		"one fix holds":       {timed, 100 * ms, ms, yields},
+		"ended at a time":     {resumed + `at = "1100ms" }`, 100 * ms, ms, yields},
+		"ended after a delay": {resumed + `after = "e", delay = "100ms" }`, 100 * ms, ms, yields},
+		"no fix holds":        {timed, 100 * ms, 100 * ms, "Has: first io-threads\nHas: " + caveat},
+		"it still helps":      {timed, 20 * ms, ms, "Has: first io-threads\nLacks: " + caveat},
+	} {
+		t.Run(name, func(t *testing.T) {
+			f := formula(func(r run) outcome {
+				last := r.Events[len(r.Events)-1]
+				isLong := !last.When.Never() && time.Duration(last.When.At)+last.For > 2*sec
+				o := fastIf(r.Node.IOThreads > 1 || r.Cluster.Primaries > 3, rule.Load)
+				if isLong && r.Cluster.Primaries > 3 {
+					o.p99 = test.primaries
+				} else if isLong && r.Node.IOThreads > 1 {
+					o.p99 = test.threads
+				}
+				return o
+			})
+			checkFacts(t, adviceFacts(f.find(t, writes+test.events)), test.want)
+		})
 	}
 }

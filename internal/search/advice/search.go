@@ -282,6 +282,11 @@ func (s *search) try(candidates ...*Candidate) error {
 	if err != nil {
 		return err
 	}
+	return s.tryStronger(all)
+}
+
+// tryStronger tries a larger amount of each candidate that falls short and could still be offered.
+func (s *search) tryStronger(all []*Candidate) error {
 	var stronger []*Candidate
 	for _, c := range all {
 		// A mitigation that is aimed at the cause gets a larger amount even without any progress, because a node stays
@@ -294,6 +299,15 @@ func (s *search) try(candidates ...*Candidate) error {
 		}
 	}
 	return s.try(stronger...)
+}
+
+// resume searches on after the price of a solution has risen, so that others could lead now.
+func (s *search) resume() error {
+	open := slices.DeleteFunc(slices.Clone(s.tried), func(c *Candidate) bool { return c.retest != nil })
+	if err := s.tryStronger(open); err != nil {
+		return err
+	}
+	return s.explore()
 }
 
 // refute records that c has failed a further test, and searches on. It starts with a larger amount of c or, if c does
