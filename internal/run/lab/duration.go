@@ -192,7 +192,7 @@ func (t Trial) withPlainDuration() Trial {
 	}
 	t = t.WithoutLimits(isAtPeak) // A longer run may reach a higher peak.
 	t.Limits = append(t.Limits, t.forecast.PeakObjectives(t.Limits)...)
-	for _, w := range s.Workloads { // see [Trial.WithoutRareJobs]
+	for _, w := range s.Workloads { // see [Trial.WithoutDailyJobs]
 		if t.variant.IsExcerpt && w.From == nil && w.Every.Mean() > max(time.Minute, s.Warmup+s.Duration) {
 			t = t.WithoutLimits(func(l threshold.Threshold) bool { return l.Quantity.Window.Job == w.Name })
 		}

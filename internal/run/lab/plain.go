@@ -51,14 +51,19 @@ func (t Trial) ThroughSchedule() (Trial, bool) {
 		return t, false
 	}
 	t = t.Lasting(max(t.forecast.Duration, t.forecast.FullDuration())).Normal().as(result.ScheduleRun)
+	// The run at the peak has a job that comes at any time of day, so this one need not wait for its next round.
+	isRare := func(w *scenario.Workload) bool { return w.Every.Mean() > time.Minute }
+	if t.anyWorkload(isRare) && !t.anyWorkload((*scenario.Workload).IsDaily) {
+		t = t.Excerpt()
+	}
 	return t, t.forecast.Work() <= longRun
 }
 
-// WithoutRareJobs returns t without the jobs that start less than once a minute. Their keys stay.
-func (t Trial) WithoutRareJobs() Trial {
+// WithoutDailyJobs returns t without the jobs that start at most once a day. Their keys stay.
+func (t Trial) WithoutDailyJobs() Trial {
 	t.forecast.Workloads = slices.Clone(t.forecast.Workloads)
 	for i := range t.forecast.Workloads {
-		if w := &t.forecast.Workloads[i]; w.Every.Mean() > time.Minute {
+		if w := &t.forecast.Workloads[i]; w.IsDaily() {
 			w.From = nil
 			t = t.With(patch.Set(patch.Workload(w.Name).Join("from"), w.Every.Mean())).Excerpt()
 		}

@@ -67,7 +67,7 @@ func (s *Searcher) trial(q Query) (lab.Trial, error) {
 		return t, err
 	}
 	if _, hasOwnRun := t.ThroughSchedule(); hasOwnRun { // A nightly job does not come on top of the evening peak.
-		t = t.WithoutRareJobs()
+		t = t.WithoutDailyJobs()
 	}
 	return t.AtPeak(), nil
 }
