@@ -20,6 +20,11 @@ var useNouns = map[result.NodeResource]string{
 	result.BandwidthResource: "traffic",
 }
 
+// DescribeCeiling returns a clause such as "the hash tag {acme} is 66% of the busy time of its shard".
+func DescribeCeiling(c *result.Culprit) string {
+	return fmt.Sprintf("%s is %s of the %s of its shard", c.Name(), text.Percent(c.Share), useNouns[c.Resource])
+}
+
 func describeCulprit(s *result.Strategy, c *result.Culprit) string {
 	if c == nil {
 		return ""

@@ -144,9 +144,9 @@ func withLikeNodeTypes(d result.Doubt, all result.Doubts) result.Doubt {
 // PlanDoubts states the doubts about the plans of a review that do not fail.
 func PlanDoubts(plans []result.Plan) []doc.Line {
 	var all messageGroups
-	for _, p := range plans {
+	for i, p := range plans {
 		if p.Verdict != result.Fail {
-			all.addDoubts(p.Name(), p.Doubts())
+			all.addDoubts(PlanLabel(i), p.Doubts())
 		}
 	}
 	return all.lines(doubtLabel)

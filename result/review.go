@@ -4,17 +4,15 @@ import (
 	"fmt"
 	"math"
 	"slices"
-	"strings"
 
 	"hotslot/internal/metric"
-	"hotslot/internal/patch"
 )
 
 // ReviewSchema identifies the JSON format of a [Review].
-const ReviewSchema = "hotslot.review/7"
+const ReviewSchema = "hotslot.review/8"
 
-// A Review is a capacity review: some plans for the demand of the coming months, which have had the same checks. All of
-// its measurements of normal operation are in values of type [Cell].
+// A Review is a capacity review: some plans for the demand of the coming months, which have had the same checks. It
+// recommends none. All of its measurements of normal operation are in values of type [Cell].
 type Review struct {
 	Schema   string   `json:"schema"`
 	Scenario Scenario `json:"scenario"`
@@ -22,11 +20,11 @@ type Review struct {
 	Strategy string   `json:"strategy,omitzero"` // that describes today's cluster, if the scenario has several
 	Provider string   `json:"provider,omitzero"` // of a managed cluster
 	Currency string   `json:"currency,omitzero"` // empty if no price is known
-	// Verdict is Pass if the chosen plan passes, and Fail if no plan can. It is Inconclusive if the runs that would
+	// Verdict is Pass if some plan passes, and Fail if no plan can. It is Inconclusive if the runs that would
 	// decide that were stopped, too large or undecided.
 	Verdict Verdict `json:"verdict"`
 	SavedScenario
-	// FailureTest has the worst failure of the chosen plan at the full rate. The review has not run it.
+	// FailureTest has the worst failure of each plan that may pass, at the full rate. The review has not run it.
 	FailureTest SavedScenario `json:"failure_test,omitzero"`
 
 	Forecast Forecast `json:"forecast"`
@@ -44,10 +42,12 @@ type Review struct {
 	CanEvict    bool `json:"can_evict,omitzero"` // full nodes evict keys, and do not reject writes
 
 	Today *Cell `json:"today,omitempty"` // today's cluster under today's demand; nil if it has not been run
+	// IsCPUMeasured reports whether the speed of the nodes has been fitted to the CPU that the scenario states.
+	IsCPUMeasured bool `json:"cpu_measured,omitzero"`
+	// Deadlines says when each resource of today's cluster passes its limit. It is nil unless demand grows.
+	Deadlines map[NodeResource]*Deadline `json:"deadlines,omitempty"`
 	// Plans starts with the one that changes nothing. It is empty if the review has not got that far.
 	Plans []Plan `json:"plans,omitempty"`
-	// Chosen is the index in Plans of the cheapest that passes or, if none does, may pass. It is nil if all fail.
-	Chosen *int `json:"chosen,omitempty"`
 	// IsAboutSavings reports whether demand is constant, and today's cluster is large enough for it.
 	IsAboutSavings bool  `json:"about_savings,omitzero"`
 	Gauge          Gauge `json:"gauge,omitzero"` // what limits today's cluster
@@ -57,22 +57,23 @@ type Review struct {
 	// Closest is the design that comes closest to the highest demand without downtime or a change to the application.
 	// It is nil if such a design serves that demand.
 	Closest     *Cell         `json:"closest,omitempty"`
-	Fixes       []Fix         `json:"fixes,omitempty"` // the one for today's cluster comes first
+	Fix         *Fix          `json:"fix,omitempty"` // nil if today's clients need none, or if none was found
 	LeftOut     []LeftOut     `json:"strategies_left_out,omitempty"`
 	Assumptions []Sensitivity `json:"assumptions"`
-	Retirement  *Retirement   `json:"retirement,omitempty"` // of the last node type; nil if none is announced
+	Retirement  *Retirement   `json:"retirement,omitempty"` // of today's node type; nil if none is announced
 
 	Partial           bool `json:"partial,omitzero"`           // the review was stopped
 	IsOutOfOperations bool `json:"out_of_operations,omitzero"` // some run was too large
 	Runs              int  `json:"runs"`
 }
 
-// Plan returns the chosen plan, or nil.
-func (r *Review) Plan() *Plan {
-	if r.Chosen == nil {
-		return nil
+// Cheapest returns the cheapest plan that passes or, if none does, may pass. It returns nil if all fail. That plan
+// tends to have the least to spare, so the review varies the assumptions on it.
+func (r *Review) Cheapest() *Plan {
+	if i := slices.IndexFunc(r.Plans, func(p Plan) bool { return p.IsCheapest }); i >= 0 {
+		return &r.Plans[i]
 	}
-	return &r.Plans[*r.Chosen]
+	return nil
 }
 
 // StatesMonthlyCosts reports whether r states its costs per month, because every month is like the others. Otherwise it
@@ -97,14 +98,11 @@ const MonthsBetweenChanges = 6
 // the full rate, one recovery took 31 s instead of 26.
 const RecoveryMargin = 0.25
 
-// An Estimate is the outcome of a review as one run of today's cluster predicts it. It is often wrong if CPU or latency
-// is the limit.
-type Estimate struct {
-	Forecast Forecast
-	Phases   []Phase
-	Today    Design
-	Plan     *Plan // has only the phases and the design of each stage; nil if no servers seem to be enough
-}
+// CostNoise is the share by which the costs of equal plans can differ, because the traffic between zones is measured.
+const CostNoise = 0.005
+
+// FailureSeeds is the most seeds that a failure test gets after a miss. A second miss among them fails it.
+const FailureSeeds = 5
 
 // A Gauge is a quantity by which clusters are compared: the use of a resource, or else a metric of the SLO.
 type Gauge struct {
@@ -245,6 +243,13 @@ type Deadline struct {
 	At     *Cell `json:"at,omitempty"`
 }
 
+// A Ceiling is the point at which one key, hash tag or slot passes a limit even on a shard of its own, so that more
+// shards no longer help. It is an estimate.
+type Ceiling struct {
+	Culprit  Culprit  `json:"culprit"`
+	Deadline Deadline `json:"deadline"`
+}
+
 // A TrendPoint is the value of [Review.Gauge] at the end of a month.
 type TrendPoint struct {
 	Month      int     `json:"month"`
@@ -265,6 +270,8 @@ type Plan struct {
 	Cost Bill `json:"cost"` // over all phases
 	// HighestMonth is the cost of its most expensive month, with which the budget is compared.
 	HighestMonth float64 `json:"highest_month"`
+	// LastMonth is the cost of a whole month with its last design, under the demand with which the review ends.
+	LastMonth float64 `json:"last_month"`
 
 	// Limit says when it first misses a limit on load, and FasterLimit does so for [Forecast.FasterGrowth]. Either is
 	// nil if that is not known.
@@ -272,14 +279,15 @@ type Plan struct {
 	FasterLimit *Deadline    `json:"limit_at_faster_growth,omitempty"`
 	Trend       []TrendPoint `json:"trend,omitempty"` // only with growth
 
-	// Smaller is the failure that rules out one shard less, although its load seems to fit. It may be nil.
-	Smaller   *Check     `json:"one_shard_less,omitempty"`
-	TradeOffs []TradeOff `json:"trade_offs,omitempty"` // measured against today's cluster, apart from the servers
+	// Ceiling is that of its peak. It is nil if nothing stands out, or if no plan has a ceiling near the demand.
+	Ceiling *Ceiling `json:"ceiling,omitempty"`
+	// UnsafeShards is a smaller number of shards that the load would fit, but with half of the primaries in one zone.
+	UnsafeShards int        `json:"unsafe_shards,omitzero"`
+	TradeOffs    []TradeOff `json:"trade_offs,omitempty"` // measured against today's cluster, apart from the servers
 
-	IsResized         bool `json:"resized,omitzero"`         // its strategy does not pass with today's servers
+	IsCheapest        bool `json:"cheapest,omitzero"`        // see [Review.Cheapest]
 	HasEstimatedSpeed bool `json:"estimated_speed,omitzero"` // that of another node type than today's
-	NeedsDowntime     bool `json:"needs_downtime,omitzero"`
-	LacksFix          bool `json:"lacks_fix,omitzero"` // today's [Fix] would overrule or not suit its strategy
+	LacksFix          bool `json:"lacks_fix,omitzero"`       // today's [Fix] would overrule it in part, or not suit it
 }
 
 // A PlanKind says how a review has found a [Plan].
@@ -288,33 +296,18 @@ type PlanKind string
 // Values of PlanKind, in the order of [Review.Plans].
 const (
 	UnchangedPlan PlanKind = "no-change"
-	// ResizedPlan has today's node type and replicas or, if more shards do not help, today's shards on larger nodes.
-	ResizedPlan  PlanKind = "resized"
-	StrategyPlan PlanKind = "strategy"
-	// CheapestPlan may have any servers, with at least today's replicas. If none are enough, it has another cluster
-	// mode or changes the application.
-	CheapestPlan PlanKind = "cheapest"
+	ResizedPlan   PlanKind = "resized"  // today's node type and replicas, with any number of shards
+	StrategyPlan  PlanKind = "strategy" // exactly as it is written
+	// OtherServersPlan may have any servers, with at least today's replicas. It needs downtime or another cluster mode
+	// only if no servers are enough without that.
+	OtherServersPlan PlanKind = "other-servers"
+	SpreadPlan       PlanKind = "spread" // today's node type, with a change to the application that lifts the [Ceiling]
 	// FewerReplicasPlan may have any servers, with the fewest replicas that a failover needs.
 	FewerReplicasPlan PlanKind = "fewer-replicas"
 )
 
-// HasAnyServers reports whether a plan of kind k may have any servers, and not only today's or those of a strategy.
-func (k PlanKind) HasAnyServers() bool { return k == CheapestPlan || k == FewerReplicasPlan }
-
 // Is reports whether p has been found in the given way.
 func (p *Plan) Is(kind PlanKind) bool { return slices.Contains(p.Kinds, kind) }
-
-// Name returns a label for p, such as "Resized" or "No change = baseline-again".
-func (p *Plan) Name() string {
-	names := map[PlanKind]string{
-		UnchangedPlan: "No change", ResizedPlan: "Resized", CheapestPlan: "Cheapest found",
-		FewerReplicasPlan: "Fewer replicas",
-	}
-	if name := names[p.Kinds[0]]; name != "" {
-		return strings.Join(append([]string{name}, p.Strategies...), " = ")
-	}
-	return strings.Join(p.Strategies, " = ")
-}
 
 // A Flaw is the first check that a plan does not pass.
 type Flaw struct {
@@ -350,8 +343,18 @@ type Stage struct {
 	// Failure is its worst loss of a primary or a zone at a reduced load, or nil if none was simulated. A limit that
 	// such a run cannot decide is inconclusive; see [RecoveryMargin].
 	Failure *Check `json:"failure,omitempty"`
-	// Steps lead to it from the cluster before. It is nil if nothing changes, and in all but the chosen plan.
-	Steps *Transition `json:"steps,omitempty"`
+	// HasMissedOnce reports whether one seed has missed a failure test that the others of [FailureSeeds] have passed.
+	HasMissedOnce bool `json:"missed_once,omitzero"`
+	// Transition leads to it from the cluster before. It is nil if it keeps that, or if the review was stopped.
+	Transition *Transition `json:"transition,omitempty"`
+}
+
+// ReshardingRun returns the [Resharding.Check] of the transition to s, or nil if there is none.
+func (s *Stage) ReshardingRun() *Check {
+	if s.Transition == nil || s.Transition.Resharding == nil {
+		return nil
+	}
+	return s.Transition.Resharding.Check
 }
 
 // Peak returns the last of the stages that have the highest demand.
@@ -398,22 +401,16 @@ func (b Bill) Plus(other Bill) Bill { return Bill{b.Nodes + other.Nodes, b.Trans
 // Total returns the sum of the amounts.
 func (b Bill) Total() float64 { return b.Nodes + b.Transfer }
 
-// A Fix holds the fewest settings that were found with which the cluster recovers from a failure in time.
+// A Fix holds the fewest settings of the clients that were found with which today's cluster recovers from a failure in
+// time. Every plan has it, unless that has LacksFix.
 type Fix struct {
-	Settings   patch.Patch `json:"settings"`
-	Caveat     string      `json:"caveat,omitzero"`    // see [Strategy.Caveats]
-	TradeOff   string      `json:"trade_off,omitzero"` // its side effects, as clauses
-	Library    string      `json:"library,omitzero"`   // of the clients, if it has options for some of the settings
-	Options    []string    `json:"library_options,omitempty"`
-	Directives []string    `json:"directives,omitempty"` // lines of the servers' configuration
-	OnClients  bool        `json:"on_clients,omitzero"`  // all of the settings are the clients'
-	// Plans holds the indexes in [Review.Plans] of the plans that need it. It is nil if today's cluster does, and every
-	// plan then has it unless it has LacksFix.
-	Plans   []int  `json:"plans,omitempty"`
-	Without *Check `json:"without"` // the failure that shows this
+	Instructions
+	Caveats Caveats `json:"caveats,omitempty"`
+	Without *Check  `json:"without"` // the failure that shows the need for it
 }
 
-// A Sensitivity is an input that the scenario does not state, with what follows for the chosen plan if it is wrong.
+// A Sensitivity is an input that the scenario does not state, with what follows for the
+// [Review.Cheapest] plan if it is wrong.
 type Sensitivity struct {
 	Assumption
 	// Cell is the plan in one phase, if the input is as [Assumption.Worse] says. The peak is run first, and then the
@@ -483,10 +480,9 @@ func (c *Check) Use(r NodeResource) float64 {
 // A Change is a part of a [Plan] that its designs do not show, such as a client setting.
 type Change struct {
 	Name string `json:"name"` // such as "remove-hash-tag"
-	// an imperative phrase, such as "remove the {acme} hash tag"
-	Action   string `json:"action"`
-	TradeOff string `json:"trade_off,omitzero"` // what it costs besides money, as a clause
-	Caveat   string `json:"caveat,omitzero"`    // see [Strategy.Caveats]
+	// an imperative phrase, such as "remove the {acme} hash tag"; empty for a strategy without a description
+	Action  string  `json:"action"`
+	Caveats Caveats `json:"caveats,omitempty"`
 }
 
 // A Retirement is the announced end of a managed service. Dates are written as YYYY-MM-DD.

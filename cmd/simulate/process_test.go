@@ -116,7 +116,7 @@ func runReview(s *scenario.Scenario, o lab.Options) error {
 	question := reviewQuestions[strings.TrimSuffix(path.Base(s.File), ".toml")]
 	question.Options = o
 	if os.Getenv(childReviews) == "estimate" {
-		question.OnEstimate = func(result.Estimate) { stop() }
+		question.OnEstimate = func([]result.Design) { stop() }
 	}
 	if _, err := review.Run(ctx, s, question); ctx.Err() == nil {
 		return err

@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -33,10 +34,11 @@ func (m *Main) reviewCommand() *cobra.Command {
 	f := &reviewFlags{Options: review.Options{Load: 1}}
 	f.cmd = &cobra.Command{
 		Use:   "review SCENARIO",
-		Short: "Write a capacity review: how long the cluster lasts, and plans with their cost",
-		Long: `Say how long today's cluster lasts and what runs out, and compare plans for growth,
-for a sale, or to save money: no change, today's nodes resized, each strategy of
-the file as it is written, and the cheapest servers that were found. A plan must
+		Short: "Write a capacity review: how long the cluster lasts, and the options with their cost",
+		Long: `Say how long today's cluster lasts and what runs out, and compare the options for
+growth, for a sale, or to save money: today's nodes resized, each strategy of the
+file as it is written, cheaper servers, and a hot key or hash tag spread. Each has
+its cost, disruption and lifetime, and the choice is yours. To pass, an option must
 stay within the limits in every month, and recover from the loss of a primary or
 of an availability zone. An estimate is printed within seconds.
 
@@ -46,8 +48,8 @@ repeats. Failures are simulated at a reduced load, and failure.toml has the test
 at the full rate. To allow a longer recovery than 60s, add
 --slo 'recovery_time < 2m'.
 
-The exit status is 3 if no plan passes within the budget, and 6 if the plan could
-not be confirmed. After an interrupt or --max-time, the review keeps the results
+The exit status is 3 if no option passes within the budget, or 6 if one might but
+is inconclusive. After an interrupt or --max-time, the review keeps the results
 that it has.`,
 		Example: `  simulate init --from capacity-review my.toml
   simulate review my.toml --growth 4% --out review
@@ -79,7 +81,7 @@ that it has.`,
 	f.addSet(&f.overrides.Set)
 	f.addAllowExternalFiles(&f.overrides.AllowExternalFiles)
 	f.addFormat(&f.format, answerFormats)
-	f.addBool("details", "print the assumptions too", &f.details)
+	f.addBool("details", "print the appendix too, with the settings and the assumptions", &f.details)
 	f.addOut(&f.out)
 	f.addJobs(&f.Jobs)
 	f.addCache(&f.cache)
@@ -158,8 +160,9 @@ func (f *reviewFlags) observe(progress *log.Logger, start time.Time) {
 	f.OnStage = func(name string, number, of int) {
 		progress.Printf("stage %d of %d, %s (%.0f s so far)", number, of, name, time.Since(start).Seconds())
 	}
-	f.OnEstimate = func(e result.Estimate) {
-		progress.Print("  estimate from one run, which may be wrong: ", reviewdoc.Estimate(e))
+	f.OnEstimate = func(designs []result.Design) {
+		progress.Print("  estimate from one run, which may be wrong: ",
+			cmp.Or(reviewdoc.ListDesigns(designs), "more or larger nodes alone are not enough"))
 	}
 	f.OnPlan = func(designs []result.Design) { progress.Print("  confirming ", reviewdoc.ListDesigns(designs)) }
 	f.OnAdvance = logLongRuns(progress)

@@ -11,6 +11,7 @@ import (
 	"hotslot/internal/patch"
 	"hotslot/internal/scenario/catalog"
 	"hotslot/internal/scenario/schema"
+	"hotslot/result"
 	"hotslot/sim/network"
 	"hotslot/sim/versions"
 )
@@ -92,4 +93,22 @@ func directiveValue(setting *schema.Setting, value any) string {
 		return strconv.FormatInt(value, 10) + unit
 	}
 	return cmp.Or(fmt.Sprint(value), `""`)
+}
+
+// Instructions returns what to write in the real system for the changes that led to s.
+func (s *Settings) Instructions(changes patch.Patch) result.Instructions {
+	out := result.Instructions{Settings: changes, Directives: s.Directives(changes)}
+	out.Options, out.Lacking = s.LibraryOptions(changes, nil)
+	if out.Options != nil || out.Lacking != nil {
+		out.Library = s.LibraryName()
+	}
+	return out
+}
+
+// NeedsRestart reports whether the servers of s must restart for a change of the setting at path.
+func (s *Settings) NeedsRestart(path patch.Path) bool {
+	if path == "node.io_threads" && s.Cluster.Behavior().IOThreadsAtRuntime {
+		return false
+	}
+	return Tag(path, "restart") == "true"
 }

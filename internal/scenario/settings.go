@@ -52,7 +52,7 @@ type Cluster struct {
 	Kind         Kind   `toml:"kind" default:"cluster" list:"clusters" about:"deployment type, such as sentinel for cluster mode disabled; see simulate list clusters"`
 	Distribution string `toml:"distribution" default:"ketama" choices:"ketama, modula" about:"client-sharded: hashing scheme with which clients assign keys to servers"`
 
-	Version   string   `toml:"version" grid:"false" common:"true" default:"redis-7.2" list:"versions" about:"Redis or Valkey version to simulate"`
+	Version   string   `toml:"version" restart:"true" grid:"false" common:"true" default:"redis-7.2" list:"versions" about:"Redis or Valkey version to simulate"`
 	Primaries int      `toml:"primaries" common:"true" default:"3" range:"1 to 1000" also:"nodes, shards, masters" about:"number of primaries"`
 	Replicas  Replicas `toml:"replicas" common:"true" range:"0 to 10" also:"replicas_per_shard" about:"replicas per primary, or a list with a count for each primary, such as [1, 1, 2]"`
 	Slots     Slots    `toml:"slots" about:"hash slots of each primary, such as [\"0-99, 5461-16383\", \"100-5460\", \"none\"]; divided evenly by default"`

@@ -33,8 +33,7 @@ type Block struct {
 	Paragraph Line       `json:"-"` // its label is a lead-in, written in bold
 	Tone      Tone       `json:"-"` // emphasis of the paragraph
 	Lines     []Line     `json:"lines,omitempty"`
-	Items     []Line     `json:"-"` // a list of paragraphs
-	Numbered  bool       `json:"-"`
+	Items     []Line     `json:"-"`     // a list of paragraphs
 	Table     text.Table `json:"table"` // columns that are empty are dropped; see [text.Table.DropEmpty]
 	Code      string     `json:"-"`     // never wrapped
 	Language  string     `json:"-"`     // of Code, such as "toml"

@@ -17,7 +17,6 @@ func example() *Document {
 			Paragraph: Line{"Lead.", "<b>"},
 			Tone:      Good,
 			Items:     []Line{{"One.", "More."}, {"", "Two."}},
-			Numbered:  true,
 		},
 		Block{
 			Lines:    []Line{{"TRY", "a line that is too long to fit"}, {"", "next"}},
@@ -40,8 +39,8 @@ func TestWrite(t *testing.T) {
 About.
 
 Lead. <b>
-1. One. More.
-2. Two.
+- One. More.
+- Two.
 
 TRY          a line that is too long
              to fit
@@ -61,8 +60,8 @@ a.toml
 
 > **Lead.** &lt;b&gt;
 
-1. **One.** More.
-2. Two.
+- **One.** More.
+- Two.
 
 - **TRY** a line that is too long to fit
   next

@@ -63,8 +63,8 @@ func (b *Block) markdown(out *strings.Builder) {
 			writeIfSet(out, "- %s\n", l.markdown())
 		}
 	}
-	for i, item := range b.Items {
-		fmt.Fprintf(out, "%s %s\n", b.marker(i), item.markdown())
+	for _, item := range b.Items {
+		fmt.Fprintf(out, "- %s\n", item.markdown())
 	}
 	b.Table.DropEmpty()
 	b.Table.Markdown(out)

@@ -83,8 +83,8 @@ func (p *printer) block(b *Block) {
 	}
 	p.wrap("", b.Paragraph.joined(), paint)
 	indent := p.lines(b.Lines)
-	for i, item := range b.Items {
-		p.wrap(b.marker(i)+" ", item.joined(), paint)
+	for _, item := range b.Items {
+		p.wrap("- ", item.joined(), paint)
 	}
 	tableIndent := ""
 	if b.Heading != "" || len(b.Lines) > 0 {
@@ -139,11 +139,3 @@ func (p *printer) paint(code, s string) string {
 
 // joined returns the label and the text as one paragraph.
 func (l Line) joined() string { return strings.TrimSpace(l.Label + " " + l.Text) }
-
-// marker returns the bullet or number of the item with index i.
-func (b *Block) marker(i int) string {
-	if b.Numbered {
-		return fmt.Sprintf("%d.", i+1)
-	}
-	return "-"
-}

@@ -30,3 +30,13 @@ func Of(v result.Verdict) Color {
 func (c Color) CSS() string { return fmt.Sprintf("light-dark(%s, %s)", hex(c.Light), hex(c.Dark)) }
 
 func hex(c color.RGBA) string { return fmt.Sprintf("#%02x%02x%02x", c.R, c.G, c.B) }
+
+// Series returns the color of the line with index i, in a chart whose lines cross too often to tell apart by their
+// labels. None is red, which still means a miss. They repeat after five.
+func Series(i int) color.RGBA {
+	all := []color.RGBA{
+		Of(result.Pass).Light, {0x00, 0x8a, 0x66, 0xff}, {0x8e, 0x4f, 0xb5, 0xff}, {0xb0, 0x7d, 0x00, 0xff},
+		{0x1b, 0x1b, 0x19, 0xff},
+	}
+	return all[i%len(all)]
+}

@@ -8,6 +8,7 @@ import (
 
 	"hotslot/internal/text"
 	"hotslot/reports"
+	"hotslot/reports/palette"
 	"hotslot/result"
 )
 
@@ -32,23 +33,41 @@ func ForReview(r *result.Review) []*Chart {
 	return []*Chart{chart.finish(source(&r.Scenario, r.Partial, r.Today.Design.Version))}
 }
 
-const planColors = "Blue plans pass."
+const planColors = "Blue options pass."
 
-// planRow returns the row of a plan with the given value.
-func planRow(r *result.Review, p *result.Plan, value float64, format func(float64) string) row {
+// planRow returns the row of plan i with the given value.
+func planRow(r *result.Review, i int, value float64, format func(float64) string) row {
+	p := &r.Plans[i]
 	return row{
-		name: p.Name(), color: verdictColor(p.Verdict), winner: p == r.Plan(),
-		value: result.One(value), valueText: format(value), note: servers(p),
+		name: planName(r, i), color: verdictColor(p.Verdict),
+		value: result.One(value), valueText: format(value), note: servers(r, p),
 	}
 }
 
-// servers returns a phrase such as "5 × cache.r7g.large" for the peak of p.
-func servers(p *result.Plan) string {
-	d := &p.Peak().Design
-	if d.Machine() == "" {
-		return text.Plural(d.Shards, "shard")
+// planName returns the label of plan i, with the names of its strategies or of its changes to the application.
+func planName(r *result.Review, i int) string {
+	p := &r.Plans[i]
+	names := p.Strategies
+	if p.Is(result.SpreadPlan) && len(names) == 0 {
+		names = []string{p.Changes()[0].Name}
 	}
-	return fmt.Sprint(d.Shards, " × ", d.Machine())
+	if len(names) == 0 {
+		return reports.PlanLabel(i)
+	}
+	return reports.PlanLabel(i) + ": " + text.List(names)
+}
+
+// servers returns a phrase such as "5 × cache.r7g.large" for the peak of p.
+func servers(r *result.Review, p *result.Plan) string {
+	d := &p.Peak().Design
+	phrase := fmt.Sprint(d.Shards, " × ", d.Machine())
+	if d.Machine() == "" {
+		phrase = text.Plural(d.Shards, "shard")
+	}
+	if d.Replicas != r.Today.Design.Replicas {
+		phrase += ", " + text.Plural(d.Replicas, "replica")
+	}
+	return phrase
 }
 
 // costChart returns a bar for the whole cost of each plan or, without prices, for its machines.
@@ -62,7 +81,7 @@ func costChart(r *result.Review) *Chart {
 	}
 	var rows []row
 	for i := range r.Plans {
-		rows = append(rows, planRow(r, &r.Plans[i], cost(&r.Plans[i]), format))
+		rows = append(rows, planRow(r, i, cost(&r.Plans[i]), format))
 	}
 	chart, bars := newChart("plan", title, planColors), newBarChart(rows, text.Count)
 	bars.axis = linearAxis(plottedValues(rows), 4, format)
@@ -91,7 +110,7 @@ func (g gauge) atPeak(r *result.Review) *Chart {
 	var rows []row
 	for i := range r.Plans {
 		p := &r.Plans[i]
-		own := planRow(r, p, g.In(p.Peak().Cell), g.unit.Short)
+		own := planRow(r, i, g.In(p.Peak().Cell), g.unit.Short)
 		if own.reference = g.limit; own.value.Mean == 0 {
 			own.valueText = "overloaded"
 		}
@@ -110,9 +129,14 @@ func (g gauge) atPeak(r *result.Review) *Chart {
 // byMonth returns a line for each plan.
 func (g gauge) byMonth(r *result.Review) *Chart {
 	var curves []curve
+	passing := 0
 	for i := range r.Plans {
 		p := &r.Plans[i]
-		c := curve{name: p.Name(), note: servers(p), color: verdictColor(p.Verdict)}
+		c := curve{name: planName(r, i), note: servers(r, p), color: verdictColor(p.Verdict)}
+		if p.Verdict == result.Pass {
+			c.color = palette.Series(passing)
+			passing++
+		}
 		c.thresholdY, c.thresholdText = g.limit, g.unit.Short(g.limit)
 		trend := p.Trend
 		for i > 0 && len(trend) > 1 && slices.Contains(r.Plans[0].Trend, trend[1]) { // It is still today's cluster.
@@ -124,11 +148,20 @@ func (g gauge) byMonth(r *result.Review) *Chart {
 		}
 		curves = append(curves, c)
 	}
-	about := planColors
+	about := g.name + ". Red lines fail a check."
 	if g.Objective == nil {
 		about += " Filled points are simulated, and hollow ones are estimated."
 	}
-	chart := newChart("plan", g.name+" by month", about)
+	title := fmt.Sprint("Today's cluster stays within its limits for ", text.Plural(r.Forecast.Months, "month"))
+	switch limit := r.Plans[0].Limit; {
+	case limit != nil && limit.At != nil && limit.Month > 0:
+		title = fmt.Sprint("Without a change, the cluster reaches a limit in month ", limit.Month)
+	case limit != nil && limit.At != nil:
+		title = "Today's cluster is already past its limit"
+	case r.Plans[0].Verdict != result.Pass:
+		title = g.name + " by month"
+	}
+	chart := newChart("plan", title, about)
 	xs, ys := curveValues(curves)
 	drawCurves(chart.figure, curves, monthAxis(append(xs, 1)), linearAxis(ys, 5, g.unit.Short), "Month")
 	return chart

@@ -105,20 +105,15 @@ func formatValue(t *result.Threshold, value result.Number) string {
 	return text.MetricUnit(t.Quantity.Metric, t.Unit).Short(float64(value))
 }
 
-// misses reports whether a run exceeds a limit on the metric.
-func misses(c *result.Check, id metric.ID) bool {
-	return slices.ContainsFunc(c.SLO.With(result.Fail), func(t result.Threshold) bool { return t.Caps(id) })
-}
-
 // cause returns a sentence that names what makes a cell miss, such as one tenant's hash tag. It returns "" if the cell
-// passes.
+// does not fail, or if a resource runs out and nothing stands out.
 func (v *review) cause(c *result.Cell) string {
 	run, overused := c.Checks.Deciding(), v.overused(c)
-	if run.SLO.IsMet() {
+	if run.SLO.Verdict != result.Fail {
 		return ""
 	}
 	if overused != nil {
-		return cmp.Or(sentence(reports.DescribeCulprit(run, overused[0])), "No key or slot stands out.")
+		return sentence(reports.DescribeCulprit(run, overused[0]))
 	}
 	l := result.LimitOf(run)
 	name := reports.NameBottleneck(&result.StrategyCapacity{Limit: l})

@@ -15,37 +15,39 @@ import (
 
 // This file has the sentences of the first page. They need the plan that changes nothing.
 
-// problem says how long today's cluster lasts, what runs out, why, and what happens then.
+// problem says by when we must act, what runs out, why, and what happens then.
 func (v *review) problem() (line doc.Line) {
 	p := v.unchanged()
 	limit, peak := p.Limit, p.Peak().Cell
+	worst := peak
 	switch {
 	case !v.Today.Checks.Passed():
 		state := "is already"
 		if v.Today.Checks.Deciding().SLO.Verdict != result.Fail {
 			state = "may already be"
 		}
+		worst = v.Today
 		line.Label = "Today's cluster " + state + " past its limits: " + v.describeMiss(v.Today) + "."
 		if v.Breakdown != nil && v.Breakdown.Month > 0 {
 			line.Text = sentence(v.describeBreakdown())
 		}
-		line.Text = joinSentences(line.Text, v.cause(v.Today))
 	case v.Forecast.Grows() && limit != nil && limit.At != nil:
-		line = doc.Line{Label: sentence(v.describeLimit(limit)), Text: v.cause(limit.At)}
+		worst = limit.At
+		line = doc.Line{Label: "We must act now.", Text: sentence(v.describeLimit(limit))}
+		if limit.Month > 1 {
+			line.Label = fmt.Sprintf("We must act by the end of month %d%s.", limit.Month-1, v.trigger(limit))
+		}
 	case peak.Checks.Deciding().SLO.Verdict == result.Fail:
 		line.Label = "Today's cluster is too small" + v.forDemand() + ": " + v.describeMiss(peak) + "."
-		line.Text = v.cause(peak)
 	case !peak.Checks.Passed():
 		line.Label = "Today's cluster may be too small" + v.forDemand() + ": " + v.describeMiss(peak) + "."
+	case p.Flaw.Kind == result.FailureFlaw || v.Fix != nil:
+		line.Label = "Today's cluster is large enough" + v.forDemand() + ", but is at risk in a failure."
 	default:
 		line.Label = "Today's cluster is large enough" + v.forDemand() + "."
-		if limit != nil && !limit.IsLater {
-			line.Text = sentence(ifSet(string(limit.Resource)+" runs out first: %s",
-				reports.DescribeCulprit(peak.Checks[0], limit.Resource)))
-		}
 	}
-	if f := p.Stages[0].Failure; f != nil && f.SLO.Verdict == result.Fail {
-		line.Text = joinSentences(line.Text, v.explainFailure(f))
+	if c := p.Ceiling; c == nil || !slices.Contains(v.overused(worst), c.Culprit.Resource) { // That has a paragraph.
+		line.Text = joinSentences(line.Text, v.cause(worst))
 	}
 	return line
 }
@@ -58,7 +60,7 @@ func (v *review) forDemand() string {
 	case f.Grows():
 		return " for " + text.Plural(f.Months, "month")
 	case f.Start != v.Today.Demand:
-		return " for that"
+		return " for the new demand"
 	}
 	return ""
 }
@@ -102,84 +104,98 @@ func (v *review) describeBreakdown() string {
 	return month + ", " + describeRun(d.At.Checks.Deciding())
 }
 
-// answer says what to do when and what that costs, or else that no plan passes.
-func (v *review) answer() doc.Line {
-	p, closest := v.Plan(), ""
-	if c := v.Closest; c != nil && c.Name != v.unchanged().Peak().Cell.Name {
-		closest = "Servers alone are not enough: even with " + size(&c.Design) + ", " + v.describeMiss(c) + "."
+// outcome says what the options that pass cost, or else that none does.
+func (v *review) outcome() string {
+	closest := ""
+	if c := v.Closest; c != nil && c.Name != v.unchanged().Peak().Cell.Name && v.unchanged().Ceiling == nil {
+		closest = "Even with " + size(&c.Design) + ", " + v.describeMiss(c) + "."
 	}
 	switch {
-	case p == nil && v.Verdict == result.Fail:
-		return doc.Line{Label: "No plan passes.", Text: closest}
-	case p == nil:
-		return doc.Line{Label: "The review has no plan yet."}
+	case v.Verdict == result.Fail:
+		return joinSentences("No option passes.", closest)
+	case v.Verdict != result.Pass:
+		return joinSentences("No option is confirmed.", closest)
+	case !v.isPriced():
+		return joinSentences(closest, "To see costs, set node.type or prices.machine.")
 	}
-	action := sentence(v.describePlan(p))
-	notes := joinSentences(v.cost(p), v.whyOtherServers(), closest, v.smaller(p),
-		ifSet("The catch: %s.", v.catches(p)))
-	if v.Verdict == result.Pass {
-		return doc.Line{Label: action, Text: notes}
-	}
-	reason := cmp.Or(joinSentences(v.reasons(p)...), "It has not had all of its tests.")
-	action = "The best would be to " + text.Uncapitalize(action)
-	return doc.Line{Label: "No plan is confirmed.", Text: joinSentences(action, notes, reason)}
+	return joinSentences(closest, v.costRange())
 }
 
-// describePlan returns what to do when, as an imperative phrase.
-func (v *review) describePlan(p *result.Plan) string {
+// costRange compares the options that pass with the cost of no change.
+func (v *review) costRange() string {
+	var extras []float64
+	for _, p := range v.Plans[1:] {
+		if p.Verdict == result.Pass && p.HighestMonth > 0 {
+			extras = append(extras, v.extraCost(&p))
+		}
+	}
+	bill := "Without a change, we pay " + v.money(v.InPeriod(v.unchanged().Cost.Total())) + " " + v.period()
+	if extras == nil {
+		return bill + "."
+	}
+	low, high := slices.Min(extras), slices.Max(extras)
+	between := func(a, b float64) string {
+		return strings.Join(slices.Compact([]string{v.money(math.Abs(a)), v.money(math.Abs(b))}), " to ")
+	}
+	effect := "save up to " + v.money(-low) + " or add up to " + v.money(high)
+	if low >= 0 {
+		effect = "add " + between(low, high)
+	} else if high <= 0 {
+		effect = "save " + between(high, low)
+	}
+	if len(extras) == 1 {
+		return bill + ". The option that passes would " + effect + "."
+	}
+	return bill + ". The options that pass would " + effect + "."
+}
+
+// extraCost returns what p adds to the cost of no change, in the period of the review.
+func (v *review) extraCost(p *result.Plan) float64 {
+	return v.InPeriod(p.Cost.Total()) - v.InPeriod(v.unchanged().Cost.Total())
+}
+
+// ceiling says what no number of today's shards can serve, and from when.
+func (v *review) ceiling() doc.Block {
+	c := v.unchanged().Ceiling
+	if c == nil {
+		return doc.Block{}
+	}
+	when := fmt.Sprint("in about month ", c.Deadline.Month)
+	switch {
+	case c.Deadline.Holds == result.Demand{}:
+		when = "today"
+	case c.Deadline.IsLater:
+		when = v.deadlineCell(&c.Deadline)
+	case !v.Forecast.Grows():
+		when = "at about " + v.deadlineCell(&c.Deadline)
+	}
+	r := c.Culprit.Resource
+	return paragraph("A ceiling that more shards cannot lift", sentence(reports.DescribeCeiling(&c.Culprit)),
+		fmt.Sprintf("Even alone on one of today's nodes, it would pass %s %s %s.",
+			text.Share.Short(cmp.Or(v.Limits[r], 1)), r, when))
+}
+
+// risks says which failures today's cluster does not survive.
+func (v *review) risks() doc.Block {
 	var all []string
-	today := &v.Today.Design
-	before, hasTrigger := today, false
-	for i := range p.Stages {
-		s := &p.Stages[i]
-		var actions []string
-		for _, c := range s.Changes {
-			actions = append(actions, c.Action)
-		}
-		d, when, phase := &s.Design, v.when(s), v.Phases[s.First]
-		to, isForSale := sizeAfter(d, before), phase.IsSale && size(d) != size(&p.Stages[i+1].Design)
-		if isForSale {
-			when = fmt.Sprintf("for the %.0f days around the sale", phase.Hours/24)
-		}
-		switch {
-		case to == sizeAfter(before, before):
-		case actions != nil && p.Is(result.StrategyPlan) && !p.IsResized: // The strategy says it in its own words.
-		case isForSale:
-			actions = append(actions, "run "+to)
-		case i > 0 && size(d) == size(today):
-			actions, when = append(actions, "then go back to today's size"), ""
-		default:
-			actions = append(actions, "go to "+to)
-		}
-		if actions != nil {
-			if !hasTrigger && s.First > 0 && s.First < v.Forecast.Months {
-				when, hasTrigger = when+v.trigger(all == nil), true
-			}
-			all = append(all, listClauses(actions)+ifSet(" %s", when))
-		}
-		before = d
+	if f := v.unchanged().Stages[0].Failure; f != nil && !f.SLO.IsMet() {
+		all = append(all, v.explainFailure(f))
 	}
-	return cmp.Or(listClauses(all), "keep today's "+text.Plural(today.Shards, "shard"))
-}
-
-// listClauses joins clauses as in "a, b, and c".
-func listClauses(all []string) string {
-	if len(all) <= 1 {
-		return cmp.Or(all...)
+	if f := v.Fix; f != nil {
+		harm := describeRun(f.Without)
+		if failure := f.Without.Failure; f.Without.SLO.Verdict != result.Fail {
+			harm = fmt.Sprintf("recovery takes %s if %s fails, which is too close to the limit",
+				text.Seconds(failure.Recovery), failure.Name())
+		}
+		all = append(all, "With the current settings of our "+f.Library+" clients, "+harm+".",
+			"The options assume the change to the clients in the appendix.")
 	}
-	return strings.Join(all[:len(all)-1], ", ") + ", and " + all[len(all)-1]
+	return paragraph("A risk today", all...)
 }
 
 // trigger returns a phrase such as ", or when memory on the busiest node reaches 80%", with which to time a change if
 // demand grows at another rate. It returns "" if there is none that a dashboard would show.
-func (v *review) trigger(leavesToday bool) string {
-	if len(v.Plans) == 0 || !v.Forecast.Grows() {
-		return ""
-	}
-	limit := v.unchanged().Limit
-	if limit == nil || limit.At == nil {
-		return ""
-	}
+func (v *review) trigger(limit *result.Deadline) string {
 	overused, before := v.overused(limit.At), cmp.Or(limit.Before, v.Today)
 	switch {
 	case overused != nil && v.Limits[overused[0]] < 1:
@@ -188,7 +204,6 @@ func (v *review) trigger(leavesToday bool) string {
 			level *= min(1, limit.At.Checks[0].Use(r)/limit.At.Use[r])
 		}
 		return fmt.Sprintf(", or when %s on the busiest node reaches %s", r, text.Percent(level))
-	case !leavesToday:
 	case overused != nil && before.HitRate > 0:
 		return ", or when the hit ratio falls below " + text.Share.Short(before.HitRate)
 	case limit.Holds.Load > 1: // The SLO is missed first, and its metric may give little warning.
@@ -197,137 +212,22 @@ func (v *review) trigger(leavesToday bool) string {
 	return ""
 }
 
-// cost compares the whole cost of p with that of no change.
-func (v *review) cost(p *result.Plan) string {
-	if !v.isPriced() {
-		return "To see costs, set node.type or prices.machine."
-	}
-	planned, unchanged := v.InPeriod(p.Cost.Total()), v.InPeriod(v.unchanged().Cost.Total())
-	bill := "the " + v.money(unchanged) + " " + v.period()
-	switch {
-	case p.Peak().Design.MonthlyCost == 0:
-		return "Those nodes have no price."
-	case planned > unchanged:
-		return "That adds " + v.money(planned-unchanged) + " to " + bill + v.perMonth(p) + "."
-	case planned < unchanged:
-		share := text.Percent(1 - planned/unchanged)
-		return fmt.Sprintf("That saves %s (%s) of %s.", v.money(unchanged-planned), share, bill)
-	}
-	return "The cost stays at " + v.money(unchanged) + " " + v.period() + "."
-}
-
-// perMonth returns a phrase for what the only change of p adds to each month after it. It is "" for other plans.
-func (v *review) perMonth(p *result.Plan) string {
-	last := &p.Stages[len(p.Stages)-1]
-	keepsToday := size(&p.Stages[0].Design) == size(&v.Today.Design) && len(p.Stages[0].Changes) == 0
-	hasOneChange := len(p.Stages) == 1 || len(p.Stages) == 2 && keepsToday
-	if !hasOneChange || !v.Forecast.Grows() || last.First == last.Last {
-		return ""
-	}
-	added := (p.Cost.Total() - v.unchanged().Cost.Total()) / float64(last.Last+1-last.First)
-	return ", or " + v.money(math.Round(added)) + " a month from then on"
-}
-
-// whyOtherServers compares the chosen plan with those of the review that change less, if it has other servers.
-func (v *review) whyOtherServers() string {
-	if !v.isPriced() || !slices.ContainsFunc(v.Plan().Kinds, result.PlanKind.HasAnyServers) {
-		return ""
-	}
-	var all []string
-	for i := range v.Plans {
-		p, kept := &v.Plans[i], "With today's nodes and replicas, "
-		if !p.Is(result.ResizedPlan) {
-			kept = "With today's replicas, "
-		}
-		saving := v.InPeriod(v.unchanged().Cost.Total()) - v.InPeriod(p.Cost.Total())
-		switch {
-		case i == *v.Chosen || !p.Is(result.ResizedPlan) && !p.Is(result.CheapestPlan):
-		case p.Verdict != result.Pass: // Its column says why.
-		case !v.IsAboutSavings && p.Cost.Total() > 2*v.Plan().Cost.Total():
-			return kept + "it would cost over twice as much."
-		case v.IsAboutSavings && saving > 0:
-			all = append(all, fmt.Sprintf("%sgoing to %s saves %s.",
-				kept, sizeAfter(&p.Peak().Design, &v.Today.Design), v.money(saving)))
-		}
-	}
-	return joinSentences(all...)
-}
-
-// smaller says why p cannot have one shard less, if the load is not the reason.
-func (v *review) smaller(p *result.Plan) string {
-	if p.Smaller == nil {
-		return ""
-	}
-	return fmt.Sprintf("With %d shards, %s", p.Peak().Design.Shards-1, text.Uncapitalize(v.explainFailure(p.Smaller)))
-}
-
-// catches returns what p takes or risks besides its cost, as clauses.
-func (v *review) catches(p *result.Plan) string {
-	var all []string
-	add := func(applies bool, clause string) {
-		if applies && clause != "" && !slices.Contains(all, clause) {
-			all = append(all, clause)
-		}
-	}
-	today, peak := &v.Today.Design, p.Peak()
-	d := &peak.Design
-	add(p.NeedsDowntime, "it takes a new cluster, and downtime")
-	add(!p.NeedsDowntime && d.Machine() != today.Machine(), "it replaces every node")
-	add(p.HasEstimatedSpeed, "the speed of "+d.NodeType+" is only an estimate")
-	replicas, before := fewestReplicas(peak.Cell), fewestReplicas(v.Today)
-	if replicas >= before { // Other shards may still give some up.
-		replicas, before = d.Replicas, today.Replicas
-	}
-	add(replicas < before, fmt.Sprintf("with %s instead of %d, a shard has %s left after a failure",
-		text.Plural(replicas, "replica"), before, replicasLeft(replicas)))
-	isSizedForReads := (p.IsResized || p.Is(result.CheapestPlan)) && peak.Cell.Checks.Find(result.ZoneDownRun) != nil
-	add(isSizedForReads && d.Replicas > today.Replicas,
-		"it needs the further replica to serve reads while a zone is down")
-	known := len(all)
-	for _, c := range p.Changes() {
-		add(true, c.TradeOff)
-		add(true, c.Caveat)
-	}
-	tradeOffs := slices.DeleteFunc(slices.Clone(p.TradeOffs), func(t result.TradeOff) bool {
-		return t.Kind == result.FewerReplicas && replicas < before // That is said above.
-	})
-	add(len(all) == known, reports.ListTradeOffs(tradeOffs)) // They would say the same in other words.
-	isUntested := func(s result.Stage) bool { return s.Failure == nil }
-	add(p.Verdict == result.Pass && slices.ContainsFunc(p.Stages, isUntested), "its failover is not simulated")
-	add(p.LacksFix, "it keeps its own settings, and so lacks the fix below")
-	return strings.Join(all, "; ")
-}
-
-// fewestReplicas returns the replicas of the shard of c that has the fewest, if its runs can tell.
-func fewestReplicas(c *result.Cell) int {
-	if run := c.Checks[0].Strategy; run != nil {
-		return run.Cost.Replicas
-	}
-	return c.Design.Replicas
-}
-
-func replicasLeft(replicas int) string {
-	if replicas <= 1 {
-		return "none"
-	}
-	return fmt.Sprint(replicas - 1)
-}
-
-// reasons returns the sentences that say why p does not pass, as far as the table does not.
+// reasons returns the sentences that say which checks p does not pass.
 func (v *review) reasons(p *result.Plan) (all []string) {
 	missIn := func(phase int, c *result.Cell) string {
 		return "In " + text.Uncapitalize(v.phaseName(v.Phases[phase])) + ", " + v.describeMiss(c) + "."
 	}
-	switch s := &p.Stages[p.Flaw.Stage]; {
-	case p.Flaw.Kind == result.StartFlaw:
+	switch s := &p.Stages[p.Flaw.Stage]; p.Flaw.Kind {
+	case result.StartFlaw:
 		all = append(all, missIn(s.First, s.Start))
-	case p.Flaw.Kind != result.LoadFlaw:
-	case s != p.Peak() || p.Verdict != result.Fail:
+	case result.LoadFlaw:
 		all = append(all, missIn(s.Last, s.Cell))
-	case v.overused(s.Cell) == nil:
-		all = append(all, v.cause(s.Cell))
-	case s.Cell.Checks[0].SLO.IsMet(): // The table does not show that normal operation is within the limits.
-		all = append(all, missIn(s.Last, s.Cell))
+	case result.GuaranteeFlaw:
+		all = append(all, "It gives up a guarantee.")
+	case result.BudgetFlaw:
+		all = append(all, "Its highest month costs "+v.money(p.HighestMonth)+" (budget "+v.money(v.Budget)+").")
+	case result.UntestedFlaw:
+		all = append(all, "It has not had all of its tests.")
 	}
 	for _, s := range p.Stages {
 		if s.Failure != nil && !s.Failure.SLO.IsMet() && s.Failure.SLO.Verdict == p.Verdict {
@@ -337,27 +237,52 @@ func (v *review) reasons(p *result.Plan) (all []string) {
 	return all
 }
 
-// remarks returns an item for each plan of which the table and the text above it do not say everything, and for each
-// strategy that is left out.
+// notes returns the sentences about p that its row has no room for.
+func (v *review) notes(p *result.Plan) []string {
+	all := v.reasons(p)
+	add := func(applies bool, sentence string) {
+		if applies && !slices.Contains(all, sentence) {
+			all = append(all, sentence)
+		}
+	}
+	add(p.LacksFix, "Its clients have other settings or another mode, and so lack the change in the appendix.")
+	isShown := func(other result.Plan) bool { return other.Peak().Design.Shards == p.UnsafeShards }
+	add(p.UnsafeShards > 0 && !slices.ContainsFunc(v.Plans, isShown), fmt.Sprintf(
+		"The load would fit %d shards, but they cannot fail over if the zone with half of them is lost.",
+		p.UnsafeShards,
+	))
+	for _, s := range p.Stages {
+		add(s.HasMissedOnce, fmt.Sprintf("One of %d runs of a failure did not recover in time.", result.FailureSeeds))
+		if c := s.ReshardingRun(); c != nil && c.SLO.Verdict == result.Fail {
+			add(true, "While the slots move, "+describeRun(c)+".")
+		}
+		if t := s.Transition; t != nil && t.Resharding != nil && p.Verdict != result.Fail {
+			add(t.Resharding.DependsOnLayout,
+				v.Provider+" chooses the slots to move, so the busiest shard can end up busier than we simulated.")
+		}
+	}
+	return all
+}
+
+// remarks returns the notes on the options, each once, and an item for each strategy that is left out.
 func (v *review) remarks() (all []doc.Line) {
-	said := v.reasons(v.unchanged()) // The paragraph about today's cluster has these.
-	for i := 1; i < len(v.Plans); i++ {
-		p := &v.Plans[i]
-		var sentences []string
-		if p.IsResized {
-			sentences = append(sentences, "It does not pass with today's servers, so we resized it.")
-		}
-		if p != v.Plan() {
-			for _, reason := range v.reasons(p) {
-				if !slices.Contains(said, reason) {
-					sentences, said = append(sentences, reason), append(said, reason)
-				}
+	var notes []string
+	labels := map[string][]string{} // of the options to which a note applies
+	for _, i := range v.options() {
+		for _, note := range v.notes(&v.Plans[i]) {
+			if labels[note] == nil {
+				notes = append(notes, note)
 			}
-			sentences = append(sentences, sentence(v.catches(p)))
+			labels[note] = append(labels[note], reports.PlanLabel(i))
 		}
-		if remark := joinSentences(sentences...); remark != "" {
-			all = append(all, doc.Line{Label: p.Name() + ":", Text: remark})
+	}
+	for _, note := range notes {
+		label := text.List(labels[note]) + ":"
+		if len(all) == 0 || all[len(all)-1].Label != label {
+			all = append(all, doc.Line{Label: label})
 		}
+		last := &all[len(all)-1]
+		last.Text = joinSentences(last.Text, note)
 	}
 	reasons := map[result.LeftOutReason]string{
 		result.AsksOtherQuestion: "it changes the load or an assumption, and not the system",
@@ -373,74 +298,33 @@ func (v *review) remarks() (all []doc.Line) {
 	return all
 }
 
-// basis says what the figures in the table rest on.
+// basis says what a tick means, and what the table leaves out.
 func (v *review) basis() string {
-	all := []string{"Percentages are those of the busiest node."}
-	if p := cmp.Or(v.Plan(), v.unchanged()); v.InPeriod(p.Cost.Transfer) > 0 {
-		all = append(all, "Costs include the traffic between zones, about "+
-			v.money(text.Round(v.InPeriod(p.Cost.Transfer), 2))+" for "+p.Name()+".")
+	var all []string
+	var recoveries []float64
+	for _, p := range v.Plans {
+		for _, s := range p.Stages {
+			if p.Verdict == result.Pass && s.Failure != nil {
+				recoveries = append(recoveries, s.Failure.Failure.Recovery)
+			}
+		}
 	}
-	isEstimate := func(p result.Plan) bool { return p.FasterLimit != nil || p.Limit != nil && p.Limit.At == nil }
-	if slices.ContainsFunc(v.Plans, isEstimate) {
-		all = append(all, `"About" and "beyond" are estimates from memory, CPU and bandwidth;`,
-			"latency may end a plan sooner.")
+	if recoveries != nil {
+		all = append(
+			all,
+			fmt.Sprintf("An option with a tick stays within the limits above, and recovered from the loss "+
+				"of a zone or a primary within %s (limit %s) at a reduced load.",
+				text.Seconds(math.Ceil(slices.Max(recoveries))), v.recoveryLimit()),
+			ifSet("%s reshards and fails over by its own means, which we cannot simulate.", v.Provider),
+		)
 	}
-	isPassedOver := func(p result.Plan) bool {
-		return p.Kinds[0].HasAnyServers() && p.Verdict == result.Pass && p.Cost.Total() < v.Plan().Cost.Total()
+	if v.options() != nil {
+		all = append(all, "Figures with ~ are estimates, which leave out latency.")
 	}
-	if v.isPriced() && !v.IsAboutSavings && slices.ContainsFunc(v.Plans, isPassedOver) {
-		all = append(all, "We recommend a plan with other servers than today's or yours only if it halves the cost.")
-	}
-	if v.Forecast.Grows() {
-		all = append(all, fmt.Sprintf("Our own plans change as late as is safe, and at most once in %d months.",
-			result.MonthsBetweenChanges))
+	if v.isPriced() && len(v.Plans) > 1 {
+		all = append(all, "Downtime and engineering time are not priced.")
 	}
 	return joinSentences(all...)
-}
-
-// fix returns the blocks that say without which settings a cluster does not recover in time, and what to write.
-func (v *review) fix(f *result.Fix) []doc.Block {
-	lead, cause, harm := "Fix now, in every plan", "settings", describeRun(f.Without)
-	var names []string
-	for _, i := range f.Plans {
-		names = append(names, v.Plans[i].Name())
-	}
-	if names != nil {
-		lead = "Fix, with " + text.List(names)
-	} else if len(v.Fixes) > 1 || slices.ContainsFunc(v.Plans, func(p result.Plan) bool { return p.LacksFix }) {
-		lead = "Fix now"
-	}
-	if f.OnClients {
-		cause = cmp.Or(ifSet("options of %s", f.Library), "client options")
-	}
-	if failure := f.Without.Failure; f.Without.SLO.Verdict != result.Fail {
-		harm = fmt.Sprintf("recovery takes %s if %s fails, which is too close to the limit",
-			text.Seconds(failure.Recovery), failure.Name())
-	}
-	code := reports.Snippets(v.Provider, result.Mitigation{
-		Name: "the fix", Library: f.Library, Options: f.Options, Directives: f.Directives,
-	})
-	if code == nil {
-		code = []doc.Block{{Code: strings.Join(f.Settings.Strings(), "\n")}}
-	}
-	why := paragraph(lead, "With today's "+cause+", "+harm+".", "The table assumes the change below.",
-		ifSet("The catch: %s.", f.Caveat), ifSet("The price: %s.", f.TradeOff))
-	return append([]doc.Block{why}, code...)
-}
-
-// failureTest says what the recovery times rest on, and how to test them at the full rate.
-func (v *review) failureTest() doc.Block {
-	if !slices.ContainsFunc(v.Plans, func(p result.Plan) bool { return recoveryCell(&p) != "" }) {
-		return doc.Block{}
-	}
-	next := ""
-	if v.FailureTest.Command != "" {
-		next = "To test the plan at the full rate, run:"
-	}
-	b := paragraph("Failures", "The recovery times come from tests at a reduced load, and not at the full rate.",
-		ifSet("%s may fail over by its own means, which we cannot simulate.", v.Provider), next)
-	b.Code = v.FailureTest.Command
-	return b
 }
 
 // doubtful returns the assumptions for the first page: the two with which the plan misses by the most, those that could
@@ -473,18 +357,23 @@ func (v *review) doubts() (all []string) {
 	return all
 }
 
-// consequence returns a clause that describes the effect on the plan if a is wrong. It requires a.Cell or a.LacksKeys.
+// consequence returns a clause that describes the effect on the cheapest plan if a is wrong. It requires
+// a.Cell or a.LacksKeys.
 func (v *review) consequence(a result.Sensitivity) string {
+	plan := "today's cluster"
+	if i := slices.IndexFunc(v.Plans, func(p result.Plan) bool { return p.IsCheapest }); i > 0 {
+		plan = "option " + reports.PlanLabel(i)
+	}
 	switch {
 	case a.LacksKeys:
-		return "the plan has too many keys to be simulated, and may not hold"
+		return plan + " has too many keys to be simulated, and may not hold"
 	case a.Cell.Checks.Passed():
-		return "the plan holds"
+		return plan + " holds"
 	case a.Needed == nil:
-		return v.describeMiss(a.Cell)
+		return plan + " misses: " + v.describeMiss(a.Cell)
 	}
-	clause := fmt.Sprintf("%s needs %s instead of %d", text.Uncapitalize(v.phaseName(v.Phases[a.Phase])),
-		text.Plural(a.Needed.Design.Shards, "shard"), a.Cell.Design.Shards)
+	clause := fmt.Sprintf("%s needs %s instead of %d for %s", plan, text.Plural(a.Needed.Design.Shards, "shard"),
+		a.Cell.Design.Shards, text.Uncapitalize(v.phaseName(v.Phases[a.Phase])))
 	if v.Headroom > 0 {
 		clause += " to keep its headroom"
 	}

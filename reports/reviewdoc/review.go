@@ -1,10 +1,11 @@
 // Package reviewdoc describes a capacity review as a document. Its first page is for a manager who has never seen the
-// scenario. An appendix has the steps of the chosen plan, and the assumptions.
+// scenario. It gives the evidence, and recommends nothing. An appendix has the settings and the assumptions.
 package reviewdoc
 
 import (
 	"cmp"
 	"fmt"
+	"slices"
 	"strings"
 
 	"hotslot/internal/text"
@@ -14,8 +15,8 @@ import (
 	"hotslot/result"
 )
 
-// Document returns the report on r. Without details, its appendix has only the steps. With them, it includes the chart
-// from [plots.ForReview].
+// Document returns the report on r. Details are the chart from [plots.ForReview] and the appendix. Without them, the
+// page is followed only by any change to the clients.
 func Document(r *result.Review, withDetails bool) *doc.Document {
 	v := &review{result.Rounded(r)}
 	d := &doc.Document{Title: cmp.Or(v.Scenario.Title, v.Scenario.File), Subtitle: v.subtitle()}
@@ -23,36 +24,28 @@ func Document(r *result.Review, withDetails bool) *doc.Document {
 	if len(v.Plans) == 0 {
 		return d
 	}
-	answer := doc.Block{Paragraph: v.answer(), Tone: doc.Warning}
+	headline := doc.Block{Paragraph: v.problem(), Tone: doc.Warning}
+	headline.Paragraph.Text = joinSentences(headline.Paragraph.Text, v.outcome())
 	if v.Verdict == result.Pass {
-		answer.Tone = doc.Good
+		headline.Tone = doc.Good
 	}
-	d.Add(doc.Paragraph("", v.question()), doc.Block{Paragraph: v.problem()}, answer)
-	d.Add(doc.Block{Table: v.comparison()}, doc.Block{Items: v.remarks()})
-	d.Add(doc.Block{Lines: reports.PlanDoubts(v.Plans)}, doc.Paragraph("", v.basis()))
-	if withDetails {
-		for _, c := range plots.ForReview(r) {
-			d.Add(doc.Block{Image: c.Image(".svg")})
-		}
+	d.Add(headline, doc.Paragraph("", v.question()), doc.Block{Table: v.todayTable()}, v.ceiling(), v.risks())
+	d.Add(doc.Block{Table: v.optionsTable()}, doc.Block{Items: v.remarks()})
+	d.Add(
+		doc.Block{Lines: reports.PlanDoubts(v.Plans)},
+		doc.Paragraph("", v.basis()),
+		list("Least certain", v.doubts()),
+	)
+	if !withDetails {
+		d.Add(v.fixSection()...)
+		return d
 	}
-	for i := range v.Fixes {
-		d.Add(v.fix(&v.Fixes[i])...)
+	for _, c := range plots.ForReview(r) {
+		d.Add(doc.Block{Image: c.Image(".svg")})
 	}
-	d.Add(v.failureTest(), list("Least certain", v.doubts()))
-	d.Add(v.stepsSection()...)
-	if withDetails {
-		d.Add(v.assumptionsSection()...)
-	}
+	d.Add(slices.Concat(v.fixSection(), v.settingsSection(), v.assumptionsSection(), v.pricesSection(),
+		v.runsSection())...)
 	return d
-}
-
-// Estimate returns a clause for e, such as "go to 5 shards before month 7".
-func Estimate(e result.Estimate) string {
-	if e.Plan == nil {
-		return "more or larger nodes alone are not enough"
-	}
-	v := &review{&result.Review{Forecast: e.Forecast, Phases: e.Phases, Today: &result.Cell{Design: e.Today}}}
-	return v.describePlan(e.Plan)
 }
 
 // A review turns the data of a capacity review into sentences and tables.
@@ -80,25 +73,28 @@ func (v *review) question() string {
 		data = ", with " + text.Bytes.Short(today.Bytes)
 	}
 	all := []string{fmt.Sprintf("Today's peak is %s%s on %s.", text.Rate.Short(today.Rate), data, size(&today.Design))}
-	if len(today.Throttles) > 0 {
-		all = append(
-			all,
-			"Rate limits leave "+reports.ListTradeOffs(today.Throttles)+", and do not rise with the load.",
-		)
-	}
 	if f.Start != today.Demand {
-		all = append(all, "We plan for "+describeDemand(f.Start)+".")
+		all = append(all, "We plan for "+v.describeDemand(f.Start)+".")
 	}
 	if f.Grows() {
 		all = append(all, v.growth())
 	}
 	if f.SaleHours > 0 {
 		demand := v.Phases[f.Months].Demand
-		sale := fmt.Sprintf("a sale brings %s for %s", describeDemand(demand), text.Span(3600*f.SaleHours))
+		sale := fmt.Sprintf("a sale brings %s for %s", v.describeDemand(demand), text.Span(3600*f.SaleHours))
 		if f.Grows() {
 			sale = fmt.Sprintf("after month %d, %s", f.Months, sale)
 		}
 		all = append(all, sentence(sale))
+	}
+	peak := v.unchanged().Peak().Cell
+	if len(peak.Throttles) > 0 {
+		all = append(all, "Rate limits do not rise with the load, and leave "+reports.ListTradeOffs(peak.Throttles)+
+			v.atPeak()+".")
+	}
+	const noticeable = 0.9
+	if cpu := peak.Use[result.CPUResource]; cpu > 0 && cpu < noticeable*peak.Load*today.Use[result.CPUResource] {
+		all = append(all, "CPU rises more slowly than the load, as a busier node serves more requests at a time.")
 	}
 	if v.Headroom > 0 {
 		var tightened []string
@@ -137,11 +133,11 @@ func (v *review) growth() string {
 	return "Traffic grows " + load + ", and data " + data + "."
 }
 
-// describeDemand returns a phrase such as "3x today's load and 1.5x its data".
-func describeDemand(d result.Demand) string {
+// describeDemand returns a phrase such as "3x today's load (90k ops/s) and 1.5x its data".
+func (v *review) describeDemand(d result.Demand) string {
 	phrase := "today's load"
 	if d.Load != 1 {
-		phrase = text.Factor(d.Load) + " " + phrase
+		phrase = text.Factor(d.Load) + " " + phrase + " (" + text.Rate.Short(d.Load*v.Today.Rate) + ")"
 	}
 	if d.Data != 1 {
 		phrase += " and " + text.Factor(d.Data) + " its data"
@@ -153,7 +149,7 @@ func describeDemand(d result.Demand) string {
 func (v *review) gaps() doc.Line {
 	switch {
 	case v.Partial:
-		return doc.Line{Label: "Incomplete.", Text: "The review was stopped, and may lack some plans."}
+		return doc.Line{Label: "Incomplete.", Text: "The review was stopped, and may lack some options."}
 	case v.IsOutOfOperations:
 		return doc.Line{
 			Label: "Incomplete.",
@@ -170,9 +166,9 @@ func (v *review) money(amount float64) string { return text.Money(v.Currency, am
 
 func (v *review) period() string { return reports.ReviewPeriod(v.Review) }
 
-// when returns the time of the steps that lead to a stage.
+// when returns the time of the change that leads to a stage.
 func (v *review) when(s *result.Stage) string {
-	isUrgent := s.Waits && len(v.Plans) > 0 && v.unchanged().Verdict != result.Pass
+	isUrgent := s.Waits && v.unchanged().Verdict != result.Pass
 	switch d := v.Phases[s.Last].Demand; {
 	case v.Phases[s.First].IsSale:
 		return "before the sale"
@@ -192,6 +188,9 @@ func (v *review) when(s *result.Stage) string {
 
 // ListDesigns returns a phrase for the designs of a plan, such as "5 shards with 1 replica each, then 6 shards".
 func ListDesigns(all []result.Design) string {
+	if len(all) == 0 {
+		return ""
+	}
 	phrase := size(&all[0])
 	for i := 1; i < len(all); i++ {
 		phrase += ", then " + sizeAfter(&all[i], &all[i-1])

@@ -23,7 +23,6 @@ func keptAsItIs() *result.Review {
 		Forecast: result.Forecast{Start: today.Demand},
 		Phases:   []result.Phase{{Demand: today.Demand, Month: 1, Hours: result.HoursPerMonth}},
 		Today:    today,
-		Chosen:   new(0),
 		Plans: []result.Plan{{
 			Kinds:   []result.PlanKind{result.UnchangedPlan},
 			Verdict: result.Pass,
@@ -36,27 +35,27 @@ func keptAsItIs() *result.Review {
 func TestDocument(t *testing.T) {
 	missed := result.SLO{Verdict: result.Fail}
 	for want, change := range map[string]func(*result.Review){
-		"Keep today's 3 shards. The cost stays at $130 per month.": func(r *result.Review) {
+		"we pay $130 per month.": func(r *result.Review) {
 			r.Plans[0].Cost.Transfer = 30
 		},
-		"Servers alone are not enough": func(r *result.Review) {
+		"Even with 0 shards": func(r *result.Review) {
 			r.Closest = &result.Cell{Name: "closest", Checks: result.Checks{{SLO: missed}}}
 		},
 		"in lettuce: enable()": func(r *result.Review) {
-			f := result.Fix{Library: "lettuce", Options: []string{"enable()"}, Without: &result.Check{SLO: missed}}
-			r.Fixes = []result.Fix{f}
+			r.Fix = &result.Fix{Without: &result.Check{SLO: missed}}
+			r.Fix.Library, r.Fix.Options = "lettuce", []string{"enable()"}
 		},
-		"the change below. client.retries=3": func(r *result.Review) {
-			f := result.Fix{Settings: patch.Set("client.retries", 3), Without: &result.Check{SLO: missed}}
-			r.Fixes = []result.Fix{f}
+		"the change to the clients client.retries=3": func(r *result.Review) {
+			r.Fix = &result.Fix{Without: &result.Check{SLO: missed}}
+			r.Fix.Settings = patch.Set("client.retries", 3)
 		},
-		"4 s, but misses the SLO ✗": func(r *result.Review) {
+		"A risk today.": func(r *result.Review) {
 			r.Plans[0].Stages[0].Failure = &result.Check{
 				SLO: missed, Failure: &result.Failure{Recovered: true, Recovery: 4}, Strategy: new(result.Strategy),
 			}
 		},
 		"Hit ratio 99.52%": func(r *result.Review) { r.Today.HitRate = 0.9952 },
-		"needs 5 shards instead of 3 to keep its headroom": func(r *result.Review) {
+		"needs 5 shards instead of 3 for the peak to keep its headroom": func(r *result.Review) {
 			r.Headroom = 0.3
 			r.Assumptions = []result.Sensitivity{{
 				Cell:   &result.Cell{Design: result.Design{Shards: 3}, Checks: result.Checks{{SLO: missed}}},
@@ -78,7 +77,7 @@ func TestDocument(t *testing.T) {
 		"Today's cluster may already be past its limits": func(r *result.Review) {
 			r.Today.Checks[0].SLO.Verdict, r.Today.Checks[0].Strategy = result.Inconclusive, new(result.Strategy)
 		},
-		"traffic between zones, about $30 for No change": func(r *result.Review) { r.Plans[0].Cost.Transfer = 30 },
+		"No change $100 $30": func(r *result.Review) { r.Plans[0].Cost.Transfer = 30 },
 		"faster: Left out, because it changes the load": func(r *result.Review) {
 			r.LeftOut = []result.LeftOut{{Strategy: "faster", Reason: result.AsksOtherQuestion}}
 		},

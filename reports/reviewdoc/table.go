@@ -13,62 +13,104 @@ import (
 	"hotslot/result"
 )
 
-// This file has the table of the first page, with a column for each plan.
+// This file has the tables of the first page: today's cluster, and the options.
 
-const cross = " ✗"
+const (
+	cross   = " ✗"
+	noValue = "–"
+)
 
-// comparison returns the table.
-func (v *review) comparison() text.Table {
-	t := text.Table{Headers: []string{""}, KeepColumns: 1}
-	var peaks []*result.Cell
-	for i := range v.Plans {
-		t.Headers, peaks = append(t.Headers, v.Plans[i].Name()), append(peaks, v.Plans[i].Peak().Cell)
-	}
-	t.Headers = append(t.Headers, "Limit")
-	add := func(name, limit string, value func(*result.Plan) string) {
-		row := []string{name}
-		for i := range v.Plans {
-			row = append(row, value(&v.Plans[i]))
-		}
-		if slices.ContainsFunc(row[1:], func(cell string) bool { return cell != "" }) {
-			t.Add(append(row, limit)...)
-		}
-	}
-	addAtPeak := func(name, limit string, value func(*result.Cell) string) {
-		add(name+v.atPeak(), limit, func(p *result.Plan) string { return value(p.Peak().Cell) })
-	}
-	add("Verdict", "", v.verdictCell)
-	add("Shards", "", v.shardsCell)
-	add("Changes", "", v.changesCell)
-	if v.isPriced() {
-		add("Cost "+v.period(), "", v.costCell)
-	} else {
-		add("Machines", "", func(p *result.Plan) string { return fmt.Sprint(p.Peak().Design.Machines) })
-	}
-	if v.Budget > 0 {
-		add("Highest month", v.money(v.Budget), func(p *result.Plan) string { return v.amount(p.HighestMonth) })
-	}
-	add(v.lifetimeName(), "", func(p *result.Plan) string { return v.deadlineCell(p.Limit) })
-	add("At "+text.Share.Short(v.Forecast.FasterGrowth)+" a month", "",
-		func(p *result.Plan) string { return v.deadlineCell(p.FasterLimit) })
-	hasZoneDown := slices.ContainsFunc(peaks, func(c *result.Cell) bool {
-		return c.Checks.Find(result.ZoneDownRun) != nil
-	})
+// A figure is a quantity that both tables show.
+type figure struct {
+	name, limit string
+	in          func(*result.Cell) string // returns "" if the value means nothing
+	deadline    *result.Deadline          // of today's cluster; may be nil
+}
+
+// figures returns the resources, the hit ratio of a cache, and the limits that the scenario states.
+func (v *review) figures() (all []figure) {
 	for _, r := range result.ResourcesInReview {
-		name := text.Capitalize(string(r))
-		if r != result.MemoryResource && hasZoneDown {
-			name += " (zone down)"
+		in := func(c *result.Cell) string { return v.useCell(c, r) }
+		all = append(all, figure{string(r), v.limitCell(r), in, v.Deadlines[r]})
+	}
+	stated := objectives(v.Today)
+	if !slices.ContainsFunc(stated, func(o objective) bool { return o.Quantity.Metric == metric.HitRate }) {
+		all = append(all, figure{name: "hit ratio", in: hitRateCell})
+	}
+	for _, o := range stated {
+		f := figure{name: o.Label, limit: formatValue(&o.Threshold, o.Limit), in: o.valueIn}
+		for _, d := range []*result.Deadline{v.Breakdown, v.unchanged().Limit} {
+			if d != nil && d.At != nil && v.Forecast.Grows() &&
+				slices.ContainsFunc(d.At.Checks.Deciding().SLO.With(result.Fail), o.is) {
+				f.deadline = d
+			}
 		}
-		addAtPeak(name, v.limitCell(r), func(c *result.Cell) string { return v.useCell(c, r) })
+		all = append(all, f)
 	}
-	all := objectives(peaks)
-	if !slices.ContainsFunc(all, func(o objective) bool { return o.Quantity.Metric == metric.HitRate }) {
-		addAtPeak("Hit ratio", "", hitRateCell)
+	return slices.DeleteFunc(all, func(f figure) bool { return f.in(v.Today) == "" })
+}
+
+// todayTable returns the figures of today's cluster, now and under the coming demand.
+func (v *review) todayTable() text.Table {
+	t := text.Table{Headers: []string{
+		"Today's busiest node", "Today", text.Capitalize(strings.TrimSpace(v.atPeak())), "Limit", "Reached in",
+	}}
+	for _, f := range v.figures() {
+		today, later := f.in(v.Today), ""
+		if v.atPeak() != "" {
+			later = cmp.Or(f.in(v.unchanged().Peak().Cell), noValue)
+		}
+		name := text.Capitalize(f.name)
+		if f.name == string(result.CPUResource) && v.IsCPUMeasured {
+			name += " (measured today)"
+		}
+		t.Add(name, today, later, f.limit, v.markedDeadline(f.deadline))
 	}
-	for _, o := range all {
-		addAtPeak(text.Capitalize(o.Label)+o.condition, formatValue(&o.Threshold, o.Limit), o.valueIn)
+	return t
+}
+
+// options returns the indexes of the plans that have a row. No change has none if the page has said why it fails.
+func (v *review) options() (all []int) {
+	for i, p := range v.Plans {
+		if i > 0 || p.Verdict != result.Fail || p.Flaw.Kind == result.BudgetFlaw || len(p.Strategies) > 0 {
+			all = append(all, i)
+		}
 	}
-	add("Recovery from a lost zone or primary", v.recoveryLimit(), recoveryCell)
+	return all
+}
+
+// optionsTable returns a row for each option.
+func (v *review) optionsTable() text.Table {
+	cost, lifetime := "Extra cost "+v.period(), v.lifetimeName()
+	if !v.isPriced() {
+		cost = "Machines"
+	}
+	if v.Forecast.Grows() {
+		lifetime += " (at " + text.Share.Short(v.Forecast.FasterGrowth) + " growth)"
+	}
+	var names []string
+	for _, f := range v.figures() {
+		names = append(names, f.name)
+	}
+	t := text.Table{Headers: []string{
+		"", "Option", cost, "Disruption", text.Capitalize(strings.Join(names, ", ")) + v.atPeak(), lifetime, "Ceiling",
+	}}
+	for _, i := range v.options() {
+		p := &v.Plans[i]
+		var values []string
+		for _, f := range v.figures() {
+			values = append(values, cmp.Or(f.in(p.Peak().Cell), noValue))
+		}
+		label, name := reports.Mark(p.Verdict, p.Doubts()), reports.PlanLabel(i)
+		if i > 0 {
+			label, name = label+"\u00a0"+name, text.Capitalize(v.name(p))
+		}
+		if p.Kinds[0] != result.StrategyPlan || len(p.Strategies) > 1 {
+			name += ifSet(" (as in %s)", text.List(p.Strategies))
+		}
+		t.Add(label, name, v.costCell(p), v.disruptionCell(p),
+			strings.Join(values, ", "), v.lifetimeCell(p), v.ceilingCell(p))
+	}
 	return t
 }
 
@@ -79,94 +121,146 @@ func (v *review) atPeak() string {
 		return " in the sale"
 	case f.Grows():
 		return fmt.Sprint(" in month ", f.Months)
+	case f.Start != v.Today.Demand:
+		return " at the new peak"
 	}
 	return ""
 }
 
-// verdictCell returns the mark of p, with the check that it does not pass.
-func (v *review) verdictCell(p *result.Plan) string {
-	mark := reports.Mark(p.Verdict, p.Doubts())
-	switch s := &p.Stages[p.Flaw.Stage]; p.Flaw.Kind {
-	case result.LoadFlaw:
-		return mark + " " + v.nameMiss(s.Cell)
-	case result.StartFlaw:
-		return mark + " " + v.nameMiss(s.Start)
-	case result.FailureFlaw:
-		return mark + " loss of " + s.Failure.Failure.Name()
-	case result.GuaranteeFlaw:
-		return mark + " gives up a guarantee"
-	case result.BudgetFlaw:
-		return mark + " budget"
-	case result.UntestedFlaw:
-		return mark + " not fully tested"
-	}
-	if p == v.Plan() {
-		return mark + " recommended"
-	}
-	return mark
-}
-
-// nameMiss returns the name of what a cell lacks, such as "memory" or "P99 latency".
-func (v *review) nameMiss(c *result.Cell) string {
-	if overused := v.overused(c); overused != nil {
-		return string(overused[0])
-	}
-	if t := c.Checks.Deciding().Miss(); t != nil && !t.Caps(metric.Overloaded) {
-		return cmp.Or(t.Label, "SLO")
-	}
-	return "load"
-}
-
-// shardsCell returns a phrase such as "5, then 8 × cache.r7g.large, 2 replicas" for the servers that p changes to, or
-// for today's if it keeps those.
-func (v *review) shardsCell(p *result.Plan) string {
-	today, peak := &v.Today.Design, &p.Peak().Design
-	var counts []string
-	for _, s := range p.Stages {
-		if s.First <= p.Peak().First && (size(&s.Design) != size(today) || s.First == p.Peak().First) {
-			counts = append(counts, fmt.Sprint(s.Design.Shards))
-		}
-	}
-	cell := strings.Join(slices.Compact(counts), ", then ") + ifSet(" × %s", peak.Machine())
-	before := *today
-	if slices.ContainsFunc(v.Plans, func(p result.Plan) bool { return p.Peak().Design.Replicas != today.Replicas }) {
-		before.Replicas = -1
-	}
-	return cell + ifSet(", %s", strings.ReplaceAll(extras(peak, &before), " each", ""))
-}
-
-// changesCell says when p changes something.
-func (v *review) changesCell(p *result.Plan) string {
+// name returns what p changes when, as in "5 shards before month 3".
+func (v *review) name(p *result.Plan) string {
 	var all []string
 	before := &v.Today.Design
-	for i := range p.Stages {
-		s := &p.Stages[i]
-		switch {
-		case len(s.Changes) == 0 && size(&s.Design) == size(before):
-		case i > 0 && v.Phases[s.First-1].IsSale && slices.Contains(all, v.when(&p.Stages[i-1])):
-			all[len(all)-1] = "around the sale"
-		default:
-			all = append(all, v.when(s))
+	for j, s := range p.Stages {
+		var actions []string
+		for _, c := range s.Changes {
+			if p.Kinds[0] == result.StrategyPlan { // The appendix has its description.
+				c.Action = "our plan " + c.Name
+			}
+			actions = append(actions, c.Action)
 		}
-		before = &s.Design
+		servers, when, phase := sizeAfter(&s.Design, before), v.when(&s), v.Phases[s.First]
+		if p.HasEstimatedSpeed && s.Design.NodeType != before.NodeType {
+			servers += " (speed estimated)"
+		}
+		if phase.IsSale && size(&s.Design) != size(&p.Stages[j+1].Design) {
+			when = fmt.Sprintf("for the %.0f days around the sale", phase.Hours/24)
+		}
+		switch isOtherSize := size(&s.Design) != size(before) && size(&s.Design) != size(&v.Today.Design); {
+		case isOtherSize:
+			all = append(all, ifSet("%s, with ", text.List(actions))+servers+" "+when)
+		case actions != nil:
+			all = append(all, text.List(actions)+", "+when)
+		}
+		before = &p.Stages[j].Design
 	}
-	return text.List(all)
+	return strings.Join(all, "; then ")
 }
 
-// costCell returns the whole cost of p.
+// costCell returns what p adds to the cost of no change, in the period of the review and in each month after it.
 func (v *review) costCell(p *result.Plan) string {
-	if p.Peak().Design.MonthlyCost == 0 {
-		return "no price"
+	signed := func(amount float64) string {
+		if amount < 0 {
+			return "−" + v.money(-amount)
+		}
+		return v.money(math.Abs(amount))
 	}
-	return v.money(v.InPeriod(p.Cost.Total()))
+	afterward := math.Round(p.LastMonth - v.unchanged().LastMonth)
+	switch {
+	case !v.isPriced():
+		return fmt.Sprint(p.Peak().Design.Machines)
+	case p.Peak().Design.MonthlyCost == 0:
+		return "no price"
+	case v.StatesMonthlyCosts() || math.Abs(afterward) <= result.CostNoise*p.LastMonth:
+		return signed(v.extraCost(p))
+	}
+	return signed(v.extraCost(p)) + ", then " + signed(afterward) + " a month"
 }
 
-// amount formats a cost, or returns "" if it is 0.
-func (v *review) amount(cost float64) string {
-	if math.Round(cost) == 0 {
-		return ""
+var disruptionPhrases = map[result.Disruption]string{
+	result.Downtime:          "downtime and a new endpoint",
+	result.ApplicationChange: "a change to the application",
+	result.LessRedundancy:    "fewer replicas",
+	result.NodeReplacement:   "replaces every node",
+	result.NodeRelocation:    "moves nodes to other zones",
+	result.RollingRestart:    "every node restarts, and every primary fails over",
+	result.OnlineResharding:  "online resharding",
+	result.ClientChange:      "new client settings",
+}
+
+// disruptionCell returns what p takes or risks besides its cost. Each kind is described by its first occurrence.
+func (v *review) disruptionCell(p *result.Plan) string {
+	var kinds []result.Disruption
+	var all []string
+	for _, s := range p.Stages {
+		for _, d := range cmp.Or(s.Transition, new(result.Transition)).Disruptions {
+			isWayBack := s.First > 0 && v.Phases[s.First-1].IsSale && d == result.LessRedundancy
+			if !slices.Contains(kinds, d) && !isWayBack {
+				kinds, all = append(kinds, d), append(all, disruptionPhrases[d]+extent(d, &s))
+			}
+		}
 	}
-	return v.money(cost)
+	var catches []string
+	for _, c := range p.Changes() {
+		for _, caveat := range c.Caveats {
+			catches = append(catches, caveat.Text)
+		}
+	}
+	// The trade-offs would say the same as the caveats, in other words.
+	catch := cmp.Or(strings.Join(catches, "; "), reports.ListTradeOffs(p.TradeOffs))
+	if i := slices.Index(kinds, result.ApplicationChange); i >= 0 {
+		all[i] += ifSet(" (%s)", catch)
+	} else if catch != "" {
+		all = append(all, catch)
+	}
+	if v.gaps().Label != "" && kinds == nil && p != v.unchanged() {
+		return "not known"
+	}
+	return cmp.Or(strings.Join(all, "; "), "none")
+}
+
+// extent returns the words that follow the name of a disruption on the way to s.
+func extent(d result.Disruption, s *result.Stage) string {
+	r := s.Transition.Resharding
+	switch {
+	case d == result.LessRedundancy && s.Cell.Checks[0].Strategy.Cost.Replicas <= 1:
+		return ", so that a shard has none left after a failure"
+	case d != result.OnlineResharding:
+		return ""
+	case r.Check == nil:
+		return " of " + text.Bytes.Short(text.Round(r.Bytes, 2))
+	case r.Check.Load < 1:
+		return ", about " + text.Span(r.Seconds) + " at " + text.Percent(r.Check.Load) + " of the peak load"
+	}
+	return ", about " + text.Span(r.Seconds)
+}
+
+// lifetimeCell says when p reaches a limit, also if demand grows faster.
+func (v *review) lifetimeCell(p *result.Plan) string {
+	cell := v.markedDeadline(p.Limit)
+	if d := p.FasterLimit; d != nil && d.Month > 0 && !d.IsLater {
+		cell += fmt.Sprintf(" (~%d)", d.Month)
+	}
+	return cell
+}
+
+// ceilingCell says when p reaches its ceiling. It is "" if no plan has one.
+func (v *review) ceilingCell(p *result.Plan) string {
+	if p.Ceiling != nil {
+		return v.markedDeadline(&p.Ceiling.Deadline)
+	}
+	if slices.ContainsFunc(v.Plans, func(p result.Plan) bool { return p.Ceiling != nil }) {
+		return "none"
+	}
+	return ""
+}
+
+// markedDeadline is like deadlineCell, but marks an estimate.
+func (v *review) markedDeadline(d *result.Deadline) string {
+	if d != nil && d.At == nil && !d.IsLater && d.Holds != (result.Demand{}) && d.Holds != v.Today.Demand {
+		return "~" + v.deadlineCell(d)
+	}
+	return v.deadlineCell(d)
 }
 
 func (v *review) lifetimeName() string {
@@ -200,8 +294,6 @@ func (v *review) deadlineCell(d *result.Deadline) string {
 		return "already past"
 	case d.IsLater:
 		return "beyond " + when
-	case d.At == nil:
-		return "about " + when
 	}
 	return when
 }
@@ -230,6 +322,10 @@ func (v *review) useCell(c *result.Cell, r result.NodeResource) string {
 		return ""
 	}
 	use := v.formatUse(c, r)
+	const noise = 1.1
+	if usual := c.Checks[0].Use(r); c.Checks.Find(result.ZoneDownRun) != nil && c.Use[r] > noise*usual {
+		use = text.Percent(usual) + " (" + use + " with a zone down)"
+	}
 	if r == result.MemoryResource && c.RejectsWrites {
 		return "writes fail" + cross
 	}
@@ -239,25 +335,15 @@ func (v *review) useCell(c *result.Cell, r result.NodeResource) string {
 	return use
 }
 
-// An objective is a row of the table for a limit of the SLO.
-type objective struct {
-	result.Threshold
-	kind      result.CheckKind // of the runs in which it is measured
-	condition string           // describes that kind
-}
+// An objective is a limit of the SLO, in any window.
+type objective struct{ result.Threshold }
 
-// objectives returns the limits that the scenario states, and any other that a cell misses. A miss in another run than
-// the normal one has its own row, because a cell that misses earlier does not have that run.
-func objectives(cells []*result.Cell) (all []objective) {
-	for _, c := range cells {
-		for _, run := range []*result.Check{c.Checks[0], c.Checks.Deciding()} {
-			for _, t := range run.SLO.Thresholds {
-				isShown := !t.IsDefault && run == c.Checks[0] || t.Verdict == result.Fail && c.IsServing()
-				isListed := slices.ContainsFunc(all, func(o objective) bool { return o.kind == run.Kind && o.is(t) })
-				if isShown && !isListed && t.Resource() == "" && t.Label != "" {
-					all = append(all, objective{t, run.Kind, condition(run)})
-				}
-			}
+// objectives returns the limits that the scenario states for normal operation, apart from those on resources.
+func objectives(c *result.Cell) (all []objective) {
+	for _, t := range c.Checks[0].SLO.Thresholds {
+		isListed := slices.ContainsFunc(all, func(o objective) bool { return o.is(t) })
+		if !t.IsDefault && !isListed && t.Resource() == "" && t.Label != "" {
+			all = append(all, objective{t})
 		}
 	}
 	return all
@@ -271,9 +357,9 @@ func (o objective) is(t result.Threshold) bool {
 
 // valueIn returns the worst value of o in a cell.
 func (o objective) valueIn(c *result.Cell) string {
-	run := c.Checks.Find(o.kind)
+	run := c.Checks[0]
 	switch {
-	case run == nil || c.RejectsWrites:
+	case c.RejectsWrites:
 		return ""
 	case !c.IsServing() && o.Quantity.IsLatency():
 		return "overloaded" + cross
@@ -304,33 +390,4 @@ func (v *review) recoveryLimit() string {
 		}
 	}
 	return text.Micros.Short(lowest)
-}
-
-// recoveryCell returns the worst recovery of any stage of p.
-func recoveryCell(p *result.Plan) string {
-	var worst *result.Check
-	for _, s := range p.Stages {
-		if s.Failure != nil && (worst == nil || timeToRecover(s.Failure) > timeToRecover(worst)) {
-			worst = s.Failure
-		}
-	}
-	switch {
-	case worst == nil:
-		return ""
-	case !worst.Failure.Recovered:
-		return "not in time" + cross
-	case misses(worst, metric.RecoveryTime):
-		return text.Seconds(worst.Failure.Recovery) + cross
-	case worst.SLO.Verdict == result.Fail:
-		return text.Seconds(worst.Failure.Recovery) + ", but misses the SLO" + cross
-	}
-	return text.Seconds(worst.Failure.Recovery)
-}
-
-// timeToRecover returns the seconds until the recovery from a failure, which are infinite if the run has ended first.
-func timeToRecover(c *result.Check) float64 {
-	if !c.Failure.Recovered {
-		return math.Inf(1)
-	}
-	return c.Failure.Recovery
 }

@@ -24,13 +24,13 @@ type Config struct {
 	MaxWritePerCycle   int64            `toml:"max_write_per_cycle" class:"assumption" advanced:"true" default:"64KiB" unit:"bytes" upstream:"NET_MAX_WRITES_PER_EVENT" about:"maximum bytes written to one connection per event loop cycle; 0 means no limit"`
 	Maxclients         int              `toml:"maxclients" range:"0 to 1000000" directive:"maxclients" about:"client connection limit; 0 means 10000, but open-loop load without client.connections then waits instead of failing"`
 	MaxConnsPerCycle   int              `toml:"max_connections_per_cycle" class:"assumption" advanced:"true" range:"0 to 1000000" about:"maximum connections served per event loop cycle; 0 means the size of the event loop's table, maxclients + 128"`
-	IOThreads          int              `toml:"io_threads" default:"1" range:"1 to 256" also:"threads" directive:"io-threads" about:"number of I/O threads, including the main thread; since Redis 6.0"`
-	IOThreadsDoReads   bool             `toml:"io_threads_do_reads" directive:"io-threads-do-reads" about:"Redis 6 and 7: use I/O threads for reads as well as writes"`
+	IOThreads          int              `toml:"io_threads" default:"1" range:"1 to 256" also:"threads" directive:"io-threads" restart:"true" about:"number of I/O threads, including the main thread; since Redis 6.0"`
+	IOThreadsDoReads   bool             `toml:"io_threads_do_reads" directive:"io-threads-do-reads" restart:"true" about:"Redis 6 and 7: use I/O threads for reads as well as writes"`
 	PrefetchBatchMax   int              `toml:"prefetch_batch_max_size" default:"16" range:"0 to 128" directive:"prefetch-batch-max-size" about:"maximum keys prefetched together; needs I/O threads on Redis 8.2 and Valkey 8, or a later version"`
 	TLS                bool             `toml:"tls" also:"ssl, encryption" upstream:"tls-port, tls-replication, tls-cluster" about:"use TLS for clients, replication and the cluster bus"`
 	TLSCertificate     string           `toml:"tls_certificate" default:"rsa-2048" choices:"rsa-2048, ecdsa-p256" about:"type of the nodes' certificates, which determines the cost of a handshake"`
 	TLSAuthClients     bool             `toml:"tls_auth_clients" also:"mtls" directive:"tls-auth-clients" about:"require clients to present certificates"`
-	TCPBacklog         int              `toml:"tcp_backlog" default:"511" range:"1 to 65535" directive:"tcp-backlog" about:"maximum connections waiting to be accepted; further connection attempts get no response"`
+	TCPBacklog         int              `toml:"tcp_backlog" default:"511" range:"1 to 65535" directive:"tcp-backlog" restart:"true" about:"maximum connections waiting to be accepted; further connection attempts get no response"`
 	BusyReplyThreshold time.Duration    `toml:"busy_reply_threshold" default:"5s" range:"0 or 10ms to 1h" bare:"ms" directive:"busy-reply-threshold" about:"how long a script may run before the node starts replying BUSY; 0 means never"`
 	ShutdownOnSigterm  string           `toml:"shutdown_on_sigterm" default:"default" choices:"default, failover" directive:"shutdown-on-sigterm" about:"with failover, a restarting primary lets its replicas catch up and asks one to take over; since Valkey 9"`
 	host.Limit

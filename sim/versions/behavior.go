@@ -192,6 +192,8 @@ type Behavior struct {
 	// IOThreadsPoll makes those threads busy-wait for work while they are active
 	// (IOThreadMain in Valkey). Otherwise they sleep in event loops of their own.
 	IOThreadsPoll bool
+	// IOThreadsAtRuntime lets CONFIG SET change their number, as measured on Valkey 9.1.
+	IOThreadsAtRuntime bool
 
 	// Parsing ahead and prefetching (memory_prefetch.c). Only the keys of a parsed command can be prefetched.
 

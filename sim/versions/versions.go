@@ -180,6 +180,7 @@ var table = []version{
 	{"valkey-9.1", "9.1.0", "the best replica skips the election delay",
 		func(r *Behavior) {
 			r.BestReplicaWithoutDelay = true
+			r.IOThreadsAtRuntime = true
 			r.Memory.EmbedLimit, r.Memory.EmbedHeader = 128, 15
 			r.Memory.ZSet.Entry, r.Memory.ZSet.Inline = 15, 40
 		}},

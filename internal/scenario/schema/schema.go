@@ -19,6 +19,7 @@
 //	         hardware setting is a size, a speed or a latency, and 0 means no limit
 //	class    whether the setting belongs to the question, the system or the assumptions of the model: a value of
 //	         scenario.Class. It is inherited like takes
+//	restart  "true" if a running server cannot change the setting
 //	fixed    "by price" if the price of a node holds only for the given value
 //	grid     "false" if advice for a data grid must not change the setting; inherited like takes
 //	about    one-line description; short lists show only the part before the first ";"

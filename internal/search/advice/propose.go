@@ -96,6 +96,11 @@ type Proposal struct {
 	permission catalog.Permission
 }
 
+// IsForHotKeys reports whether p is one of the mitigations for a hot key or hash tag.
+func (p Proposal) IsForHotKeys() bool {
+	return slices.ContainsFunc(keyMitigations, func(m mitigation) bool { return m.name == p.mitigation.name })
+}
+
 // main returns the setting that is the point of p. The others only support it.
 func (p Proposal) main() patch.Path { return p.Settings[0].Path }
 

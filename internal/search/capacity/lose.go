@@ -158,6 +158,7 @@ func (s *Searcher) failure(q Query, nodes string) (lab.Trial, error) {
 		return t, err
 	}
 	t = t.WithoutLimits(q.ignores)
+	t.Seed += q.SeedOffset
 	for i := range t.Limits {
 		if l := &t.Limits[i]; lab.TimesFailure(l.Quantity) && !l.Op.IsGreater() {
 			l.Low *= result.Number(1 - q.RecoveryMargin)

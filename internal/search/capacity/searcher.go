@@ -53,7 +53,8 @@ type Query struct {
 	Kill     string // if not empty, nodes from whose loss the cluster must recover; see [Searcher.Lose]
 	// RecoveryMargin lowers the limits on the duration of a failure by this share, such as 0.25.
 	RecoveryMargin float64
-	AtWorstTime    bool // for a failure; see [lab.Trial.AtWorstTimes]
+	SeedOffset     uint64 // for a failure; it is added to the scenario's seed
+	AtWorstTime    bool   // for a failure; see [lab.Trial.AtWorstTimes]
 	Fidelity       Fidelity
 
 	variesLoad bool // the query is a step of a search for the maximum load

@@ -31,23 +31,24 @@ type assumption struct {
 	lacksKeys    bool
 }
 
-// varyAssumptions lists the assumptions, and measures the chosen plan at the unfavorable end of each.
+// varyAssumptions lists the assumptions, and measures the cheapest plan at the unfavorable end of each.
 func (r *reviewer) varyAssumptions(ctx context.Context) error {
 	peak := duty{r.today, peakOf(r.phases)}
-	if r.chosen != nil {
-		peak = r.chosen.peak().duty
+	cheapest := r.cheapest()
+	if cheapest != nil {
+		peak = cheapest.peak().duty
 	}
 	loaded, err := r.load(peak.strategy, r.patch(peak.design, peak.Demand))
 	if err != nil {
 		return err
 	}
 	in := inputs{loaded, &loaded.Strategies[0].Settings}
-	all := slices.Concat([]assumption{in.cpuSpeed(), in.enhancedIO()}, in.traffic(), in.environment(),
-		r.omissions(peak))
+	all := slices.Concat([]assumption{in.cpuSpeed(), r.fittedSpeed(), in.enhancedIO()}, in.traffic(),
+		in.environment(), r.omissions(peak))
 	r.assumptions = slices.DeleteFunc(all, func(a assumption) bool { return a.Name == "" })
 	for i := range r.assumptions {
-		if a := &r.assumptions[i]; a.Worse != "" && r.chosen != nil {
-			if err := r.vary(ctx, a); err != nil {
+		if a := &r.assumptions[i]; a.Worse != "" && cheapest != nil {
+			if err := r.vary(ctx, cheapest.plan, a); err != nil {
 				return err
 			}
 		}
@@ -57,8 +58,8 @@ func (r *reviewer) varyAssumptions(ctx context.Context) error {
 
 // vary measures the plan's tightest stages at the unfavorable end of a, and stops at the first that does not pass.
 // It records the last result in a.
-func (r *reviewer) vary(ctx context.Context, a *assumption) error {
-	for _, s := range r.tightestStages(r.chosen.plan) {
+func (r *reviewer) vary(ctx context.Context, p *plan, a *assumption) error {
+	for _, s := range r.tightestStages(p) {
 		d, demand := s.design, s.Demand
 		var err error
 		d.approach, err = r.with(d.approach, change{Set: a.set})
@@ -129,6 +130,11 @@ func (r *reviewer) omissions(s duty) (all []assumption) {
 	}
 	add(!s.canSimulateFailover() || !r.today.canSimulateFailover(), "Failures",
 		s.settings.Provider()+" fails a single shard over by its own means, which we cannot simulate")
+	addsThreads := func(c *option) bool {
+		return cmp.Or(c.peak().threads, c.peak().settings.Node.IOThreads) > r.settings.Node.IOThreads
+	}
+	add(slices.ContainsFunc(r.options, addsThreads), "I/O threads",
+		"their gain is modeled, and has not been measured on real servers")
 	add(lab.EventsOff(r.settings) != nil, "The scenario's events", "turned off")
 	for _, w := range s.settings.Workloads {
 		add(w.IsClosedLoop(), "Load of "+w.Name, "a multiple of it has that many more workers, which may do less each")
@@ -144,6 +150,22 @@ func (r *reviewer) omissions(s duty) (all []assumption) {
 			"the runs have few of them; for more, set a duration of "+text.Span(c.checks[0].NeededSeconds))
 	}
 	return all
+}
+
+// fittedSpeed returns the speed that has been fitted to the measured CPU, if any.
+func (r *reviewer) fittedSpeed() (a assumption) {
+	const plausible = 3 // times faster or slower
+	speed := r.settings.Node.Costs.Speed
+	if r.scenario.MeasuredCPU == 0 || speed == nil {
+		return a
+	}
+	a.Name, a.Basis = "Fitted CPU speed", result.Measured
+	a.Value = fmt.Sprint(text.Round(*speed, 2), " times the usual, to match the measured CPU")
+	if max(*speed, 1 / *speed) > plausible {
+		a.Value += ". A value so far from 1 often means that a rate or a command in the scenario is wrong"
+		a.Basis = result.Unknown
+	}
+	return a
 }
 
 // inputs holds a scenario with one strategy, and the settings of that.

@@ -54,8 +54,9 @@ func audit(t *testing.T, r *result.Review) {
 	if b := r.Breakdown; b != nil && (b.Month < r.Plans[0].Limit.Month || b.At != nil && b.At.Checks.Passed()) {
 		t.Errorf("today's cluster breaks down in month %d, but has the limit %+v", b.Month, r.Plans[0].Limit)
 	}
-	if p := r.Plan(); (r.Verdict == result.Pass) != (p != nil && p.Verdict == result.Pass) {
-		t.Error("the review and its plan disagree on whether they pass")
+	passes := func(p result.Plan) bool { return p.Verdict == result.Pass }
+	if (r.Verdict == result.Pass) != slices.ContainsFunc(r.Plans, passes) {
+		t.Error("the review and its plans disagree on whether they pass")
 	}
 	if len(r.Plans) > 0 {
 		if _, err := plots.ForReview(r)[0].SVG(); err != nil {
@@ -116,13 +117,13 @@ func auditDeadline(t *testing.T, r *result.Review, p *result.Plan) {
 	}
 	isMeasured := d.At != nil
 	if isMeasured != (d.Month <= r.Forecast.Months) || isMeasured && p.Verdict == result.Pass {
-		t.Errorf("%s has the verdict %s, and the limit %+v", p.Name(), p.Verdict, d)
+		t.Errorf("%s has the verdict %s, and the limit %+v", outline(p), p.Verdict, d)
 	}
 	if d.At != nil && (d.At.Checks.Passed() || !isNear(d.At.Demand, demandIn(r.Forecast, d.Month))) {
-		t.Errorf("%s misses in month %d, but its cell passes or has %+v", p.Name(), d.Month, d.At.Demand)
+		t.Errorf("%s misses in month %d, but its cell passes or has %+v", outline(p), d.Month, d.At.Demand)
 	}
 	if d.Before != nil && (!d.Before.Checks.Passed() || !isNear(d.Before.Demand, demandIn(r.Forecast, d.Month-1))) {
-		t.Errorf("no cell of %s passes in the month before month %d", p.Name(), d.Month)
+		t.Errorf("no cell of %s passes in the month before month %d", outline(p), d.Month)
 	}
 }
 
@@ -183,6 +184,10 @@ func auditTests(t *testing.T, r *result.Review, p *result.Plan) {
 				t.Errorf("%s passes, although its recovery is within 25%% of the limit", s.Cell.Name)
 			}
 		}
+	}
+	peak := "[strategy." + p.Peak().Cell.Name
+	if !strings.Contains(r.Text, peak+"]") || p.Peak().Failure != nil && !strings.Contains(r.FailureTest.Text, peak) {
+		t.Errorf("a saved scenario lacks %s", outline(p))
 	}
 	if r.Budget > 0 && p.HighestMonth > r.Budget {
 		t.Errorf("a month costs %.0f, but the budget is %.0f", p.HighestMonth, r.Budget)

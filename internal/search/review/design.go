@@ -11,14 +11,16 @@ import (
 	"hotslot/internal/scenario"
 	"hotslot/internal/scenario/catalog"
 	"hotslot/internal/search/capacity"
-	"hotslot/internal/search/transition"
 	"hotslot/internal/text"
 	"hotslot/result"
 	"hotslot/sim/slots"
 )
 
 // A change is a named part of a patch.
-type change = transition.Change
+type change struct {
+	result.Change
+	Set patch.Patch
+}
 
 func newChange(name, action string, set patch.Patch) change {
 	return change{Change: result.Change{Name: name, Action: action}, Set: set}
@@ -155,7 +157,7 @@ type design struct {
 	family
 	shards      int
 	isAsWritten bool // it has the servers of its approach, without the changes to their layout
-	fixes       int  // how many of the reviewer's fixes it has
+	hasFix      bool // it has the reviewer's fix, as far as that suits it
 }
 
 // own returns the family that differs from a in nothing but its layout.
@@ -172,9 +174,9 @@ func (a *approach) asWritten() design {
 	return design{family: a.own(), shards: a.settings.Cluster.Primaries, isAsWritten: true}
 }
 
-// design returns the member of f that has the given number of shards, and all fixes that are known.
+// design returns the member of f that has the given number of shards, and any fix.
 func (r *reviewer) design(f family, shards int) design {
-	d := design{family: f, shards: shards, fixes: len(r.fixes)}
+	d := r.withFix(design{family: f, shards: shards})
 	d.isAsWritten = f == f.own() && shards == f.settings.Cluster.Primaries && f.layout == nil
 	return d
 }
@@ -219,11 +221,7 @@ func (d design) layoutChanges() []change {
 
 // changesOf returns the named changes from the strategy of d to d.
 func (r *reviewer) changesOf(d design) []change {
-	all := slices.Clone(d.changes)
-	if f := r.fixOf(d); f != nil {
-		all = append(all, change{Set: f.Settings})
-	}
-	all = append(all, d.layoutChanges()...)
+	all := slices.Concat(d.changes, []change{{Set: r.fixOf(d)}}, d.layoutChanges())
 	if d.balance != "" {
 		all = append(all, newChange("balance", "balance the hash slots by "+d.balance,
 			patch.Set("cluster.balance", d.balance)))
@@ -328,11 +326,11 @@ func (r *reviewer) asCluster(a *approach) *approach {
 		return nil
 	}
 	move := newChange("cluster-mode", "move to cluster mode", set)
-	move.TradeOff = "clients must support it, and the keys of a command must share a hash slot"
+	move.Caveats = result.Caveats{{Kind: result.Conditional, Text: "the keys of a command must share a hash slot"}}
 	changes := []change{move}
 	timeout, path := s.FailureTimeout()
 	if _, isStated := a.scenario.Written(a.strategy, path); path != "" && isStated {
-		changes = append(changes, newChange("failure-timeout", "", patch.Set("cluster.node_timeout", timeout)))
+		changes = append(changes, change{Set: patch.Set("cluster.node_timeout", timeout)})
 	}
 	cluster, _ := r.with(a, changes...) // If that is invalid, there is no such approach.
 	return cluster

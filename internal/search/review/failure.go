@@ -3,7 +3,6 @@ package review
 import (
 	"cmp"
 	"context"
-	"fmt"
 	"slices"
 	"time"
 
@@ -61,8 +60,8 @@ func needsIdealClient(s *scenario.Settings) bool {
 type recoveries struct {
 	atLightLoad map[design]*result.Check // the worst loss of each design
 	underLoad   map[duty]*result.Check   // the same loss in the scale model; nil if that does not apply
-	fixes       []fix
-	fixSearches map[bool]int // by [approach.isCluster]
+	missedOnce  map[design]bool          // see [result.Stage.HasMissedOnce]
+	fix         *result.Fix              // nil if there is none
 }
 
 // worstLoss simulates the loss of the busiest primary and of each zone at a light load, and returns the worst.
@@ -83,7 +82,54 @@ func (r *reviewer) worstLoss(ctx context.Context, d duty) (*result.Check, error)
 	for i := range all {
 		all[i] = withDoubts(all[i])
 	}
+	slices.SortStableFunc(all, byVerdict)
+	if i := slices.IndexFunc(all, lacksQuorum); i >= 0 {
+		return all[i], nil
+	}
+	for i, c := range all {
+		all[i], err = r.ruleOutChance(d.design, c, q, func(q capacity.Query) (*result.Check, error) {
+			return r.loseAtLightLoad(ctx, q, c.Failure.Nodes)
+		})
+		if err != nil || isMiss(all[i]) {
+			return all[i], err
+		}
+	}
 	return slices.MinFunc(all, byVerdict), nil
+}
+
+func (r *reviewer) loseAtLightLoad(ctx context.Context, q capacity.Query, nodes string) (*result.Check, error) {
+	all, err := r.searcher.LoseAtLightLoad(ctx, q, nodes)
+	if err != nil {
+		return nil, err
+	}
+	return all[0], nil
+}
+
+// isMiss reports whether a failure test has failed, or is a close call.
+func isMiss(c *result.Check) bool {
+	return c.SLO.Verdict == result.Fail || slices.ContainsFunc(c.SLO.Thresholds, isCloseCall)
+}
+
+// ruleOutChance returns c, the outcome of lose for q, unless that is a miss which no other seed repeats. It then returns
+// the slowest of those. Any cluster has a split election now and then, and that must not decide between two.
+func (r *reviewer) ruleOutChance(d design, c *result.Check, q capacity.Query,
+	lose func(capacity.Query) (*result.Check, error),
+) (*result.Check, error) {
+	if !isMiss(c) {
+		return c, nil
+	}
+	var slowest *result.Check
+	for q.SeedOffset = 1; q.SeedOffset < result.FailureSeeds; q.SeedOffset++ {
+		other, err := lose(q)
+		if err != nil || isMiss(other) {
+			return c, err
+		}
+		if slowest == nil || other.Failure.Recovery > slowest.Failure.Recovery {
+			slowest = other
+		}
+	}
+	r.missedOnce[d] = true
+	return withDoubts(slowest), nil
 }
 
 // byVerdict orders failures from the worst verdict to the best.
@@ -125,22 +171,36 @@ func (r *reviewer) worstFailure(d duty) *result.Check {
 	return light
 }
 
-// testToday gives today's cluster its failure test with the fixes so far. If it has to be rebuilt, the test goes on to
-// the servers that are likely to follow it. Fixes are thus known before the plans have their longer runs.
+// testToday gives today's cluster its failure test, and seeks a fix for its clients if they need one. A cluster that
+// cannot fail over hides that need, so the clients are then tested with the replicas, zones and shards that it lacks.
 func (r *reviewer) testToday(ctx context.Context) error {
-	d := r.today
-	if c := r.atLightLoad[d]; c == nil || !lacksQuorum(c) { // Otherwise they may not even be valid for it.
-		d.fixes = len(r.fixes)
+	d := duty{r.today, now}
+	if !d.canSimulateFailover() {
+		r.mustRebuild = false
+		return nil
 	}
-	r.today = d
-	if err := r.testFailure(ctx, duty{d, now}); err != nil {
+	if err := r.testFailure(ctx, d); err != nil {
 		return err
 	}
-	c := r.atLightLoad[d]
-	r.mustRebuild = c != nil && c.SLO.Verdict == result.Fail
-	if p := r.bestResized(d.approach, 0); p != nil && r.mustRebuild && d.fixes == len(r.fixes) {
-		return r.testFailure(ctx, p.stages[0].duty)
+	counts := d.shardCounts(d.shards + quorum)
+	if i, _ := slices.BinarySearch(counts, d.shards); i < len(counts) && lacksQuorum(r.atLightLoad[d.design]) {
+		d.design = r.design(d.family, counts[i])
+		if err := r.testFailure(ctx, d); err != nil {
+			return err
+		}
 	}
+	if c := r.atLightLoad[d.design]; c != nil && isMiss(c) && !lacksQuorum(c) {
+		if err := r.findFix(ctx, d, c); err != nil {
+			return err
+		}
+	}
+	if d.design == r.today { // Otherwise the fix may not even be valid for it.
+		r.today = r.withFix(r.today)
+	}
+	if err := r.testFailure(ctx, duty{r.today, now}); err != nil {
+		return err
+	}
+	r.mustRebuild = r.atLightLoad[r.today].SLO.Verdict == result.Fail
 	return nil
 }
 
@@ -149,23 +209,16 @@ func lacksQuorum(c *result.Check) bool {
 	return !c.SLO.IsMet() && c.Strategy.Diagnostic(result.Minor, rule.NoQuorum, rule.NoReplica) != nil
 }
 
-// testFailure records the worst loss of d at a light load, unless its design has had one. If the recovery from that
-// is too slow or a close call, testFailure may add a fix. A strategy of the scenario gets none of its own.
+// testFailure records the worst loss of d at a light load, unless its design has had one.
 func (r *reviewer) testFailure(ctx context.Context, d duty) error {
 	if !d.canSimulateFailover() || r.atLightLoad[d.design] != nil {
 		return nil
 	}
 	c, err := r.worstLoss(ctx, d)
-	if err != nil {
-		return err
+	if err == nil {
+		r.atLightLoad[d.design] = c
 	}
-	r.atLightLoad[d.design] = c
-	needsFix := c.SLO.Verdict == result.Fail || slices.ContainsFunc(c.SLO.Thresholds, isCloseCall)
-	isGiven := d.strategy != r.Strategy
-	if !needsFix || lacksQuorum(c) || isGiven || r.fixSearches[d.isCluster()] == mostFixSearches {
-		return nil
-	}
-	return r.findFix(ctx, d, c)
+	return err
 }
 
 // lacksTestUnderLoad reports whether d has yet to be given to [reviewer.testUnderLoad].
@@ -181,34 +234,36 @@ func (r *reviewer) testUnderLoad(ctx context.Context, p *plan) error {
 			continue
 		}
 		q, lost := r.failureQuery(s.design, s.Demand, nil), r.atLightLoad[s.design].Failure.Nodes
-		c, err := r.searcher.LoseInScaleModel(ctx, q, lost)
+		lose := func(q capacity.Query) (*result.Check, error) { return r.searcher.LoseInScaleModel(ctx, q, lost) }
+		c, err := lose(q)
+		if c != nil {
+			c, err = r.ruleOutChance(s.design, withDoubts(c), q, lose)
+		}
 		if err != nil {
 			return err
-		}
-		if c != nil {
-			c = withDoubts(c)
 		}
 		r.underLoad[s.duty] = c
 	}
 	return nil
 }
 
-// exportFailure returns a scenario with the worst loss of the tightest stages of p at the full rate, or "" if none can
-// be simulated.
-func (r *reviewer) exportFailure(p *plan) (string, error) {
+// exportFailures returns a scenario with the worst loss of the tightest stages of each option that may pass, at the full
+// rate. Each run is named after its cell. It returns "" if none can be simulated.
+func (d describer) exportFailures(options []*option) (string, error) {
 	var runs []result.PlainRun
-	for _, s := range r.tightestStages(p) {
-		light := r.atLightLoad[s.design]
-		if light == nil {
-			continue
-		}
-		all, err := r.searcher.FullRateFailures(r.failureQuery(s.design, s.Demand, nil), light.Failure.Nodes)
-		if err != nil {
-			return "", err
-		}
-		for _, run := range all {
-			run.Name = result.StrategyName(fmt.Sprint(s.shards, " shards ", run.Name))
-			if !slices.ContainsFunc(runs, func(other result.PlainRun) bool { return other.Name == run.Name }) {
+	for _, c := range options {
+		verdict, _ := d.judge(c.plan)
+		for _, s := range d.tightestStages(c.plan) {
+			light := d.atLightLoad[s.design]
+			if light == nil || verdict == result.Fail {
+				continue
+			}
+			all, err := d.searcher.FullRateFailures(d.failureQuery(s.design, s.Demand, nil), light.Failure.Nodes)
+			if err != nil {
+				return "", err
+			}
+			for _, run := range all {
+				run.Name = result.StrategyName(d.described[d.find(s.design, s.Demand)].Name + " " + run.Name)
 				runs = append(runs, run)
 			}
 		}
@@ -216,5 +271,5 @@ func (r *reviewer) exportFailure(p *plan) (string, error) {
 	if runs == nil {
 		return "", nil
 	}
-	return r.scenario.Export(runs...)
+	return d.scenario.Export(distinct(runs)...)
 }

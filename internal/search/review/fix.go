@@ -5,71 +5,56 @@ import (
 	"context"
 	"math"
 	"slices"
-	"strings"
 
 	"hotslot/internal/metric"
 	"hotslot/internal/patch"
 	"hotslot/internal/run/lab"
 	"hotslot/internal/run/ranking"
 	"hotslot/internal/scenario"
+	"hotslot/internal/search/advice"
 	"hotslot/result"
 )
 
-// A fix holds the settings without which a design does not recover from a failure.
-type fix struct {
-	result.Fix
-	foundFor *approach
+// This file finds the settings without which today's clients do not recover from a failure.
+
+func (r *reviewer) withFix(d design) design {
+	d.hasFix = r.fix != nil
+	return d
 }
 
-// mostFixSearches limits the searches for a fix, in each cluster mode. Each that succeeds makes the review start over.
-const mostFixSearches = 2
-
-// hasSameClients reports whether a and b have the same client library and cluster mode, so that a fix for one suits
-// the other.
-func hasSameClients(a, b *approach) bool {
-	return a.settings.Client.Library == b.settings.Client.Library && a.isCluster() == b.isCluster()
+// fixOf returns the settings of the fix that d has. It has none with another library or cluster mode than today's, and
+// none that its strategy states itself.
+func (r *reviewer) fixOf(d design) patch.Patch {
+	if !d.hasFix || d.settings.Client.Library != r.settings.Client.Library || d.isCluster() != r.today.isCluster() {
+		return nil
+	}
+	return slices.DeleteFunc(
+		slices.Clone(r.fix.Settings),
+		func(c patch.Change) bool { return d.stated.Touches(c.Path) },
+	)
 }
 
 func (a *approach) isCluster() bool { return a.settings.Cluster.Kind == scenario.KindCluster }
 
-// fixOf returns the latest fix for the clients of d. It returns nil if there is none, or if that would overrule the
-// strategy of d.
-func (r *reviewer) fixOf(d design) (latest *fix) {
-	for i, f := range r.fixes[:d.fixes] {
-		if hasSameClients(f.foundFor, d.approach) {
-			latest = &r.fixes[i]
-		}
-	}
-	if latest == nil || d.overrules(latest.Settings) {
-		return nil
-	}
-	return latest
-}
-
-// todaysFix returns the fix that the review recommends for today's clients and servers, or nil.
-func (r *reviewer) todaysFix() *fix { return r.fixOf(r.design(r.today.family, r.today.shards)) }
-
-// findFix searches for the settings with which d survives the given failure, and gives them to all later designs. It
-// first aims at a recovery in time, and from there at one that is no close call for any of those designs.
-func (r *reviewer) findFix(ctx context.Context, d duty, without *result.Check) error {
+// findFix searches for the settings of the clients with which d survives the given failure. It first aims at a recovery
+// in time, and from there at one that is no close call for any later design.
+func (r *reviewer) findFix(ctx context.Context, d duty, worst *result.Check) (err error) {
 	const spread = 0.1 // of the limit, by which recoveries differ between designs and by chance
-	r.fixSearches[d.isCluster()]++
-	if without.SLO.Verdict == result.Fail {
-		known := len(r.fixes)
-		if err := r.findFixWithMargin(ctx, d, without, 0); err != nil || len(r.fixes) == known {
+	const kinds = 2    // of failure: a process that ends, and a zone that goes silent
+	for i := 0; i < kinds && worst.SLO.Verdict == result.Fail; i++ {
+		if err := r.findFixWithMargin(ctx, d, worst, 0); err != nil || r.fix == nil {
 			return err
 		}
-		d.fixes = len(r.fixes)
+		d.hasFix = true
+		if worst, err = r.worstLoss(ctx, d); err != nil {
+			return err
+		}
 	}
-	c, err := r.repeatFailure(ctx, d, without, 0)(nil)
-	if err != nil {
-		return err
-	}
-	spare := 1 - c.Failure.Recovery/recoveryLimit(c)
-	if spare >= result.RecoveryMargin+spread {
+	spare := 1 - worst.Failure.Recovery/recoveryLimit(worst)
+	if worst.SLO.Verdict == result.Fail || spare >= result.RecoveryMargin+spread {
 		return nil
 	}
-	return r.findFixWithMargin(ctx, d, without, max(spare, result.RecoveryMargin)+spread)
+	return r.findFixWithMargin(ctx, d, worst, max(spare, result.RecoveryMargin)+spread)
 }
 
 // A failureTest simulates one failure with further settings.
@@ -80,18 +65,14 @@ func (r *reviewer) repeatFailure(ctx context.Context, d duty, c *result.Check, m
 	return func(set patch.Patch) (*result.Check, error) {
 		q := r.failureQuery(d.design, d.Demand, set)
 		q.RecoveryMargin = margin
-		all, err := r.searcher.LoseAtLightLoad(ctx, q, c.Failure.Nodes)
-		if err != nil {
-			return nil, err
-		}
-		return all[0], nil
+		return r.loseAtLightLoad(ctx, q, c.Failure.Nodes)
 	}
 }
 
-// findFixWithMargin adds a fix with which d has the given share of its limit to spare, if it needs one and has one.
+// findFixWithMargin extends the fix, if that gives d the given share of its limit to spare.
 func (r *reviewer) findFixWithMargin(ctx context.Context, d duty, without *result.Check, margin float64) error {
 	lose := r.repeatFailure(ctx, d, without, margin)
-	found, err := r.askAdvice(d.design, d.Demand, lose, false)
+	found, err := r.askAdvice(d, lose, isOnClients, func(s *result.Strategy) bool { return s.SLO.IsMet() })
 	if found == nil || err != nil {
 		return err
 	}
@@ -107,14 +88,18 @@ func (r *reviewer) findFixWithMargin(ctx context.Context, d duty, without *resul
 	if err != nil {
 		return err
 	}
-	f := fixFrom(best, set)
-	f.Without = without
-	return r.addFix(d, f)
+	f := cmp.Or(r.fix, &result.Fix{Without: without})
+	if s, err = r.settingsOf(d, set); err != nil {
+		return err
+	}
+	f.Instructions, f.Caveats = s.Instructions(f.Settings.Merge(set)), f.Caveats.With(caveatsOf(best, set)...)
+	r.fix = f
+	return nil
 }
 
 // fastestOf returns the first of some cures or, if that has a catch as all others then do, the one that recovers first.
 func fastestOf(cures [][]change, lose failureTest) (best []change, err error) {
-	if fixFrom(cures[0], patchOf(cures[0])).Caveat == "" {
+	if caveatsOf(cures[0], patchOf(cures[0])).Catches() == nil {
 		return cures[0], nil
 	}
 	fastest := math.Inf(1)
@@ -141,38 +126,21 @@ func recoveryLimit(c *result.Check) float64 {
 	return limit
 }
 
-// fixFrom returns a fix that applies set, with the caveats and side effects of the changes of which set has some part.
-func fixFrom(changes []change, set patch.Patch) result.Fix {
-	f := result.Fix{Settings: set}
-	for _, c := range changes {
-		if slices.ContainsFunc(set, func(kept patch.Change) bool { return c.Set.Touches(kept.Path) }) {
-			f.Caveat, f.TradeOff = joinClauses(f.Caveat, c.Caveat), joinClauses(f.TradeOff, c.TradeOff)
-		}
-	}
-	return f
+// isOnClients reports whether p changes nothing but the configuration of the clients.
+func isOnClients(p advice.Proposal) bool {
+	return !slices.ContainsFunc(p.Settings, func(c patch.Change) bool {
+		return scenario.Takes(c.Path) != result.TakesClient
+	})
 }
 
-// joinClauses joins two lists of clauses, either of which may be empty.
-func joinClauses(a, b string) string { return strings.Trim(a+"; "+b, "; ") }
-
-// addFix completes f, which has been found for d, and adds it to the fixes. It includes the fix that d has already.
-func (r *reviewer) addFix(d duty, f result.Fix) error {
-	s, err := r.settingsOf(d, f.Settings)
-	if err != nil {
-		return err
+// caveatsOf returns the caveats of the changes of which set has some part.
+func caveatsOf(changes []change, set patch.Patch) (all result.Caveats) {
+	for _, c := range changes {
+		if slices.ContainsFunc(set, func(kept patch.Change) bool { return c.Set.Touches(kept.Path) }) {
+			all = all.With(c.Caveats...)
+		}
 	}
-	if earlier := r.fixOf(d.design); earlier != nil {
-		f.Settings, f.Without = earlier.Settings.Merge(f.Settings), earlier.Without
-		f.Caveat, f.TradeOff = joinClauses(earlier.Caveat, f.Caveat), joinClauses(earlier.TradeOff, f.TradeOff)
-	}
-	f.Directives = s.Directives(f.Settings)
-	if f.Options, _ = s.LibraryOptions(f.Settings, nil); f.Options != nil {
-		f.Library = s.LibraryName()
-	}
-	isOnServers := func(c patch.Change) bool { return scenario.Takes(c.Path) != result.TakesClient }
-	f.OnClients = !slices.ContainsFunc(f.Settings, isOnServers)
-	r.fixes = append(r.fixes, fix{f, d.approach})
-	return nil
+	return all
 }
 
 // settingsOf returns the settings of d with a further patch.

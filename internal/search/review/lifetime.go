@@ -75,21 +75,21 @@ type deadline struct {
 	before, at *cell
 }
 
-// findLifetimes finds the deadline of every column, and when today's cluster breaks down.
+// findLifetimes finds the deadline of every option, and when today's cluster breaks down.
 func (r *reviewer) findLifetimes(ctx context.Context) error {
-	for _, c := range r.columns {
+	for _, c := range r.options {
 		if err := r.findLifetime(ctx, c); err != nil {
 			return err
 		}
 	}
-	if len(r.columns) == 0 || r.columns[0].kind != result.UnchangedPlan {
+	if len(r.options) == 0 || r.options[0].kind != result.UnchangedPlan {
 		return nil
 	}
-	return r.findBreakdown(ctx, r.columns[0].limit)
+	return r.findBreakdown(ctx, r.options[0].limit)
 }
 
 // findLifetime sets the limit of c.
-func (r *reviewer) findLifetime(ctx context.Context, c *column) (err error) {
+func (r *reviewer) findLifetime(ctx context.Context, c *option) (err error) {
 	for _, s := range c.stages {
 		first, last, ok := r.stepsOf(s)
 		if !ok {
@@ -112,7 +112,7 @@ func (r *reviewer) findBreakdown(ctx context.Context, limit *deadline) (err erro
 		return nil
 	}
 	exhausted := func(use usage) (int, bool) {
-		use[memory] /= max(1, r.ceiling(memory))
+		use[memory] /= max(1, r.allowance(memory))
 		highest := slices.Index(use[:], slices.Max(use[:]))
 		return highest, use[highest] > 1
 	}

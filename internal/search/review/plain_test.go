@@ -80,7 +80,7 @@ func repeat(t *testing.T, r *result.Review) {
 }
 
 // Each design of a plan that passes meets the SLO of the original file in a longer run with another seed, under the
-// highest demand of its phases. The chosen plan also survives its failure at the full rate.
+// highest demand of its phases. The cheapest of them also survives its failure at the full rate.
 func TestAnswersHoldInPlainRuns(t *testing.T) {
 	tier.Slow(t)
 	questions := generated(t, tier.Corpus(t, "208-208", "208-211"))
@@ -98,12 +98,26 @@ func TestAnswersHoldInPlainRuns(t *testing.T) {
 		}
 		if r.Verdict == result.Pass && r.FailureTest.Text != "" {
 			t.Run("full rate", func(t *testing.T) {
-				if err := run(t, r.FailureTest.Text, scenario.Options{}).Err(); err != nil {
+				own := scenario.Options{Strategies: failuresOf(t, r, r.Cheapest())}
+				if err := run(t, r.FailureTest.Text, own).Err(); err != nil {
 					t.Error(err)
 				}
 			})
 		}
 	})
+}
+
+// failuresOf returns the names of the strategies that the saved failure test has for p.
+func failuresOf(t *testing.T, r *result.Review, p *result.Plan) (names []string) {
+	for _, s := range parse(t, r.FailureTest.Text).Strategies {
+		if slices.ContainsFunc(
+			p.Stages,
+			func(own result.Stage) bool { return strings.HasPrefix(s.Name, own.Cell.Name+"-") },
+		) {
+			names = append(names, s.Name)
+		}
+	}
+	return names
 }
 
 func holdsInLongerRuns(t *testing.T, q *generatedQuestion, r *result.Review, p *result.Plan) {
@@ -145,7 +159,8 @@ func TestAgainstGrid(t *testing.T) {
 		const mostShards = 24
 		limit, replicas := math.Inf(1), r.Today.Design.Replicas
 		for _, p := range r.Plans {
-			if d := &p.Peak().Design; p.Verdict == result.Pass && r.Closest == nil && 0.9*d.MonthlyCost < limit {
+			if d := &p.Peak().Design; p.Verdict == result.Pass && r.Closest == nil && !p.Is(result.SpreadPlan) &&
+				0.9*d.MonthlyCost < limit {
 				limit, replicas = 0.9*d.MonthlyCost, d.Replicas
 			}
 		}
@@ -208,7 +223,7 @@ func TestLimitOnOneWorkloadLoosensNoOther(t *testing.T) {
 	t.Parallel()
 	const bad = `workload.bad = { kind = "batch", keys = "b:%d", count = 999, size = 2, rate = "50/s", split = "none" }`
 	r := reviewed(t, strings.Replace(small, "slo = [", `slo = ["errors.rate{workload: app} < 50%", `, 1)+bad, Options{})
-	if r.Today.Checks.Passed() || r.Plan() != nil && r.Plan().Changes() == nil {
-		t.Errorf("today's cluster passes, or the plan %q changes only servers", outline(r.Plan()))
+	if r.Today.Checks.Passed() || r.Cheapest() != nil && r.Cheapest().Changes() == nil {
+		t.Errorf("today's cluster passes, or the plan %q changes only servers", outline(r.Cheapest()))
 	}
 }

@@ -76,8 +76,7 @@ func (r *reviewer) isPriced(d design) bool { return r.node(d.approach, d.machine
 // isCheaper reports whether a costs less than b, by more than the noise in the measured traffic between zones. Any plan
 // is cheaper than a nil one.
 func (r *reviewer) isCheaper(a, b *plan) bool {
-	const noise = 0.005
-	return a != nil && (b == nil || r.cost(a) < (1-noise)*r.cost(b))
+	return a != nil && (b == nil || r.cost(a) < (1-result.CostNoise)*r.cost(b))
 }
 
 // isOverBudget reports whether some month of p costs more than the budget.
@@ -106,13 +105,6 @@ func (r *reviewer) start(month int) int {
 	}))
 }
 
-// A question asks for the cheapest plan among some families.
-type question struct {
-	families    []family
-	month       int  // see [reviewer.start]
-	keepsShards bool // its designs have as many shards as their approach, or the next number that can fail over
-}
-
 // mostShards returns the size of the largest cluster to consider. If several times the proportional number is not
 // enough, the load is too uneven for more shards to be the answer.
 func (r *reviewer) mostShards(demand result.Demand) int {
@@ -122,18 +114,15 @@ func (r *reviewer) mostShards(demand result.Demand) int {
 	return min(atMost, max(atLeast, int(times*growth*float64(r.today.shards))))
 }
 
-// best returns the cheapest plan for q whose designs may serve their phases, or nil if there is none. Of plans that
-// cost the same, it returns the one with the earliest family.
-func (r *reviewer) best(q question) (best *plan) {
+// best returns the cheapest plan in some families whose designs may serve their phases, or nil if there is none. Of
+// plans that cost the same, it returns the one with the earliest family.
+func (r *reviewer) best(families []family) (best *plan) {
 	most := r.mostShards(peakOf(r.phases))
-	for _, f := range q.families {
+	for _, f := range families {
 		counts := f.shardCounts(most)
-		if i, _ := slices.BinarySearch(counts, f.settings.Cluster.Primaries); q.keepsShards {
-			counts = counts[i:min(i+1, len(counts))]
-		}
 		start := 0
 		if f.approach != r.today.approach {
-			start = r.start(q.month)
+			start = r.start(0)
 		}
 		for _, p := range []*plan{r.schedule(f, counts, start), r.changeOnce(f, counts, start)} {
 			if r.isBetter(p, best) && !r.isUnattainable(f.approach) {
@@ -212,7 +201,7 @@ func (r *reviewer) smallest(f family, counts []int, demand result.Demand) (desig
 // unlikely to help.
 const maxMisses = 20
 
-// A planner returns the plan of a column, as far as the cells so far can tell, or nil if there is none.
+// A planner returns the plan of an option, as far as the cells so far can tell, or nil if there is none.
 type planner func() *plan
 
 // search measures the plans that propose returns, until one has plain runs at both ends of each stage. It returns nil
@@ -267,11 +256,9 @@ func (r *reviewer) hasMissed(s stage) bool {
 }
 
 // settle gives c the plan that propose returns in the end, or nil if there is none. That plan has had its failure tests
-// at a light load and, unless it misses anyway, its confirmation and its failure tests under load. If settle finds a
-// new fix, it stops, because all plans lack that.
-func (r *reviewer) settle(ctx context.Context, c *column, propose planner) (err error) {
+// at a light load and, unless it misses anyway, its confirmation and its failure tests under load.
+func (r *reviewer) settle(ctx context.Context, c *option, propose planner) (err error) {
 	const mostPlans = 20 // that are measured in full, and then turn out too small or too large
-	fixes := len(r.fixes)
 	for range mostPlans {
 		if c.plan, err = r.search(ctx, propose); c.plan == nil {
 			return err
@@ -285,7 +272,7 @@ func (r *reviewer) settle(ctx context.Context, c *column, propose planner) (err 
 			}
 		}
 		for _, s := range c.stages {
-			if err := r.testFailure(ctx, s.duty); err != nil || len(r.fixes) > fixes {
+			if err := r.testFailure(ctx, s.duty); err != nil {
 				return err
 			}
 		}
@@ -315,7 +302,7 @@ func (r *reviewer) trySmaller(ctx context.Context, s *stage) (isOutdated bool, e
 	}
 	for _, d := range all {
 		// Memory is predicted well, and a run that evicts keys has to store them all.
-		lacksMemory := r.predict(d, s.Demand)[memory] > imbalance*r.ceiling(memory)
+		lacksMemory := r.predict(d, s.Demand)[memory] > imbalance*r.allowance(memory)
 		if c := r.find(d, s.Demand); lacksMemory || c != nil && c.isPlain() {
 			continue
 		}
@@ -330,11 +317,7 @@ func (r *reviewer) trySmaller(ctx context.Context, s *stage) (isOutdated bool, e
 func (r *reviewer) confirm(ctx context.Context, p *plan) error {
 	isNew := func(s stage) bool { return r.find(s.design, s.Demand).fidelity != capacity.Confirmed }
 	if r.OnPlan != nil && slices.ContainsFunc(p.stages, isNew) {
-		var designs []result.Design
-		for _, s := range p.stages {
-			designs = append(designs, r.describeDesign(s.design))
-		}
-		r.OnPlan(designs)
+		r.OnPlan(r.describeDesigns(p))
 	}
 	for _, s := range slices.Backward(p.stages) {
 		if c, err := r.measure(ctx, s.design, s.Demand, capacity.Confirmed); err != nil || c.hasMissed() {

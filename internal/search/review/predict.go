@@ -116,26 +116,26 @@ func (r *reviewer) predict(d design, demand result.Demand) (use usage) {
 	return use
 }
 
-// ceiling returns the share of a resource that a node may use. Without a limit, CPU and bandwidth can be used up, and
+// allowance returns the share of a resource that a node may use. Without a limit, CPU and bandwidth can be used up, and
 // keys can be evicted.
-func (r *reviewer) ceiling(resource int) float64 {
+func (r *reviewer) allowance(resource int) float64 {
 	if resource == memory {
 		return cmp.Or(r.limits[memory], math.Inf(1))
 	}
 	return cmp.Or(r.limits[resource], lab.Saturated)
 }
 
-// tightest returns the resource whose use is the highest multiple of its ceiling.
+// tightest returns the resource whose use is the highest multiple of its allowance.
 func (r *reviewer) tightest(use usage) int {
 	return slices.MaxFunc([]int{cpu, memory, bandwidth}, func(a, b int) int {
-		return cmp.Compare(use[a]/r.ceiling(a), use[b]/r.ceiling(b))
+		return cmp.Compare(use[a]/r.allowance(a), use[b]/r.allowance(b))
 	})
 }
 
-// pressure returns the use of the tightest resource, as a multiple of its ceiling.
+// pressure returns the use of the tightest resource, as a multiple of its allowance.
 func (r *reviewer) pressure(use usage) float64 {
 	i := r.tightest(use)
-	return use[i] / r.ceiling(i)
+	return use[i] / r.allowance(i)
 }
 
 // suspect returns the resource that most likely explains why c has missed, although all are within their limits.

@@ -193,7 +193,7 @@ func forQuestions(t *testing.T, all []*generatedQuestion, check func(*testing.T,
 		t.Run(q.features[0], func(t *testing.T) {
 			t.Parallel()
 			r := reviewed(t, q.text, q.Options, q.set...)
-			t.Logf("%v: %s after %d runs: %s", q, r.Verdict, r.Runs, outline(r.Plan()))
+			t.Logf("%v: %s after %d runs: %s", q, r.Verdict, r.Runs, outline(r.Cheapest()))
 			check(t, q, r)
 		})
 	}

@@ -11,47 +11,50 @@ import (
 	"hotslot/internal/run/experiment"
 	"hotslot/internal/run/ranking"
 	"hotslot/internal/scenario"
-	"hotslot/internal/scenario/catalog"
 	"hotslot/internal/search/capacity"
 	"hotslot/internal/search/transition"
 	"hotslot/result"
 )
 
-// orderSteps finds the steps that lead to each stage of the chosen plan, under the demand at that time.
-func (r *reviewer) orderSteps(ctx context.Context) error {
-	if r.chosen == nil {
-		return nil
-	}
-	before, hasSample := duty{r.today, now}, false
-	for _, s := range r.chosen.stages {
-		demand := before.Demand
-		if r.waits(s) || s.first > 0 && !covers(s.Demand, demand) { // A smaller cluster waits until demand has fallen.
-			demand = s.Demand
+// describeTransitions finds what it takes to reach each stage of each option, under the demand at that time.
+func (r *reviewer) describeTransitions(ctx context.Context) error {
+	for _, c := range r.distinctOptions() {
+		c.transitions = map[int]*result.Transition{}
+		verdict, _ := r.judge(c.plan)
+		needsSample, before, at := verdict != result.Fail, r.today, r.baseline
+		for i, s := range c.stages {
+			own := r.find(s.design, s.Demand)
+			if r.waits(s) || i > 0 && !covers(s.Demand, at.Demand) { // A smaller cluster waits until demand has fallen.
+				at = own
+			}
+			if s.design != before {
+				t, err := r.transition(ctx, before, s.design, at, needsSample)
+				if err != nil {
+					return err
+				}
+				c.transitions[i] = t
+				needsSample = needsSample && t.Resharding == nil // Clients notice much the same in each.
+			}
+			before, at = s.design, own
 		}
-		variant := func(d design) scenario.Variant {
-			set := r.patch(d, demand).Set("load", d.settings.Load*demand.Load)
-			return scenario.Variant{Base: d.strategy, Patch: set}
-		}
-		given := s.scaled(demand)
-		if f := r.fixOf(s.design); f != nil { // The first page has it.
-			given = given.Merge(f.Settings)
-		}
-		t, err := transition.Plan(ctx, r.lab, transition.Request{
-			Scenario:      r.scenario,
-			Today:         variant(before.design),
-			Target:        variant(s.design),
-			WithoutSample: hasSample, // Clients notice much the same in each resharding.
-			Changes:       r.changesOf(s.design),
-			Given:         given,
-			Limits:        r.limits.byName(),
-		})
-		if err != nil {
-			return err
-		}
-		r.steps = append(r.steps, t)
-		before, hasSample = s.duty, hasSample || t.Runs() != nil
 	}
 	return nil
+}
+
+// transition returns the way from one design to another, under the demand of a cell.
+func (r *reviewer) transition(ctx context.Context, from, to design, at *cell, withSample bool,
+) (*result.Transition, error) {
+	variant := func(d design) scenario.Variant {
+		return scenario.Variant{Base: d.strategy, Patch: r.patch(d, at.Demand).Set("load", d.settings.Load*at.Load)}
+	}
+	return transition.Describe(ctx, r.lab, transition.Request{
+		Scenario:      r.scenario,
+		Today:         variant(from),
+		Target:        variant(to),
+		Given:         to.scaled(at.Demand).Merge(r.fixOf(to)),
+		Run:           at.checks[0],
+		WithoutSample: !withSample,
+	})
 }
 
 // isForLessDemand reports whether s takes the place of today's cluster, but is sized for less load or less data.
@@ -68,7 +71,7 @@ func (r *reviewer) mayStartEarly(s stage) bool {
 // isNoWorseThanToday reports whether each resource is within its limit, or is used no more than in today's cluster.
 func (r *reviewer) isNoWorseThanToday(use usage) bool {
 	for i := range use {
-		if use[i] > max(r.ceiling(i), r.baseline.use[i]) {
+		if use[i] > max(r.allowance(i), r.baseline.use[i]) {
 			return false
 		}
 	}
@@ -78,7 +81,7 @@ func (r *reviewer) isNoWorseThanToday(use usage) bool {
 // measureEarlyStarts runs the plans that may start before demand has fallen under today's demand. Even more shards can
 // be worse, if two hot slots come to share one.
 func (r *reviewer) measureEarlyStarts(ctx context.Context) error {
-	for _, c := range r.columns {
+	for _, c := range r.options {
 		if s := c.stages[0]; r.isForLessDemand(s) && r.mayStartEarly(s) {
 			_, err := r.measure(ctx, s.design, now, capacity.Plain)
 			if err != nil && !errors.Is(err, ErrLacksKeys) {
@@ -148,7 +151,15 @@ func (r *reviewer) finishReport() error {
 		return nil
 	}
 	out.Today, out.Gauge, out.IsAboutSavings = d.cell(r.baseline, "today"), r.gauge(), r.isAboutSavings()
-	d.describePlans()
+	out.IsCPUMeasured, out.Fix = r.scenario.MeasuredCPU > 0, r.fix
+	if len(r.options) > 0 && r.options[0].kind == result.UnchangedPlan {
+		shown := r.distinctOptions()
+		d.describePlans(shown)
+		out.Deadlines = d.resourceDeadlines()
+		if out.FailureTest.Text, err = d.exportFailures(shown); err != nil {
+			return err
+		}
+	}
 	out.Breakdown, out.Closest = d.deadline(r.breakdown, r.course, "no change"), d.cell(r.closest, "closest")
 	for _, a := range r.assumptions {
 		name := "worse " + a.Name
@@ -160,14 +171,7 @@ func (r *reviewer) finishReport() error {
 			LacksKeys:  a.lacksKeys,
 		})
 	}
-	last := r.today
-	if c := r.leader(); c != nil {
-		last = c.last().design
-		if out.FailureTest.Text, err = r.exportFailure(c.plan); err != nil {
-			return err
-		}
-	}
-	if t := r.scenario.Catalog.Find(cmp.Or(last.machine.nodeType, last.settings.Node.Type)); t != nil {
+	if t := r.settings.Node.Hardware; t != nil {
 		out.Retirement = t.Retirement
 	}
 	out.Text, err = r.scenario.Export(plainRuns(out)...)
@@ -176,7 +180,7 @@ func (r *reviewer) finishReport() error {
 
 // verdict returns [result.Review.Verdict].
 func (r *reviewer) verdict() result.Verdict {
-	if c := r.leader(); c != nil {
+	if c := r.cheapest(); c != nil {
 		verdict, _ := r.judge(c.plan)
 		return verdict
 	}
@@ -186,33 +190,40 @@ func (r *reviewer) verdict() result.Verdict {
 	return result.Fail
 }
 
-// describePlans converts the columns, and merges those that are equal.
-func (d describer) describePlans() {
-	if len(d.columns) == 0 || d.columns[0].kind != result.UnchangedPlan {
-		return
-	}
-	out, leader := d.out, d.leader()
-	var shown []*column
-	var keys []string
-	for _, c := range d.columns {
-		i := slices.Index(keys, d.key(c))
-		if i < 0 {
-			i, keys = len(keys), append(keys, d.key(c))
-			out.Plans = append(out.Plans, d.plan(d.representative(c, leader)))
-			shown = append(shown, c)
-		}
-		p := &out.Plans[i]
-		if !p.Is(c.kind) {
-			p.Kinds = append(p.Kinds, c.kind)
-		}
-		if c.kind == result.StrategyPlan {
-			p.Strategies = append(p.Strategies, c.strategy())
-		}
-		if c == leader {
-			out.Chosen = new(i)
+// distinctOptions returns the first option of each group that has the same settings in every phase.
+func (r *reviewer) distinctOptions() (all []*option) {
+	isKnown := map[string]bool{}
+	for _, c := range r.options {
+		if key := r.key(c); !isKnown[key] {
+			all, isKnown[key] = append(all, c), true
 		}
 	}
-	out.Fixes = d.describeFixes(shown)
+	return all
+}
+
+// describePlans converts the distinct options, and lists the strategies that none of them stands for.
+func (d describer) describePlans(shown []*option) {
+	out, cheapest := d.out, d.cheapest()
+	hasCeiling := slices.ContainsFunc(shown, func(c *option) bool { return d.isNear(d.ceilingOf(c.peak().design)) })
+	for _, first := range shown {
+		p, key := d.plan(first), d.key(first)
+		for _, c := range d.options {
+			if d.key(c) != key {
+				continue
+			}
+			if !p.Is(c.kind) {
+				p.Kinds = append(p.Kinds, c.kind)
+			}
+			if c.kind == result.StrategyPlan {
+				p.Strategies = append(p.Strategies, c.strategy())
+			}
+			p.IsCheapest = p.IsCheapest || c == cheapest
+		}
+		if c := d.ceilingOf(first.peak().design); c != nil && hasCeiling {
+			p.Ceiling = &result.Ceiling{Culprit: c.culprit, Deadline: *d.deadline(c.deadline, d.course, "")}
+		}
+		out.Plans = append(out.Plans, p)
+	}
 	for _, s := range d.strategies {
 		shows := func(p result.Plan) bool { return slices.Contains(p.Strategies, s.Name) }
 		lists := func(l result.LeftOut) bool { return l.Strategy == s.Name }
@@ -223,36 +234,30 @@ func (d describer) describePlans() {
 	}
 }
 
-// describeFixes returns the fix for today's cluster, and then any other that some of the given columns have.
-func (r *reviewer) describeFixes(columns []*column) (all []result.Fix) {
-	today := r.todaysFix()
-	if today != nil {
-		all = append(all, today.Fix)
+// resourceDeadlines returns [result.Review.Deadlines].
+func (d describer) resourceDeadlines() map[result.NodeResource]*result.Deadline {
+	first := d.options[0].limit
+	if !d.forecast.Grows() || first == nil {
+		return nil
 	}
-	for i := range r.fixes {
-		f := r.fixes[i].Fix
-		for j, c := range columns {
-			if slices.ContainsFunc(c.stages, func(s stage) bool { return r.fixOf(s.design) == &r.fixes[i] }) {
-				f.Plans = append(f.Plans, j)
-			}
+	all := map[result.NodeResource]*result.Deadline{}
+	for i, resource := range result.NodeResources {
+		limit := estimateDeadline(d.today, d.course, first.step, func(demand result.Demand) (int, bool) {
+			use, _ := d.interpolate(duty{d.today, demand}, i)
+			return i, use > d.limits[i]
+		})
+		if limit.step == first.step || first.at == nil && first.resource == i {
+			limit = first
 		}
-		if f.Plans != nil && today != &r.fixes[i] {
-			all = append(all, f)
+		if d.limits[i] > 0 {
+			all[resource] = d.deadline(limit, d.course, "")
 		}
 	}
 	return all
 }
 
-// representative returns the leader, which may be nil, if that is equal to c. Only the leader has steps.
-func (r *reviewer) representative(c, leader *column) *column {
-	if leader != nil && r.key(leader) == r.key(c) {
-		return leader
-	}
-	return c
-}
-
 // strategy returns the name of the strategy that c carries out.
-func (c *column) strategy() string {
+func (c *option) strategy() string {
 	for _, s := range c.stages {
 		if s.changes != nil {
 			return s.strategy
@@ -261,13 +266,9 @@ func (c *column) strategy() string {
 	return c.last().strategy
 }
 
-// isResized reports whether c is a strategy whose servers the review has chosen.
-func (c *column) isResized() bool { return c.kind == result.StrategyPlan && !c.isGiven }
-
-// key returns a string that is the same for columns that have the same settings in every phase. A strategy that had to
-// be resized keeps a column of its own, which says so.
-func (r *reviewer) key(c *column) string {
-	parts := []any{c.isResized()}
+// key returns a string that is the same for options that have the same settings in every phase.
+func (r *reviewer) key(c *option) string {
+	var parts []any
 	for _, s := range c.stages {
 		settings, _ := r.settingsOf(s.duty, nil) // Its runs have loaded it.
 		parts = append(parts, s.first, settings)
@@ -276,12 +277,12 @@ func (r *reviewer) key(c *column) string {
 }
 
 // plan converts c, apart from its kinds and its strategies.
-func (d describer) plan(c *column) result.Plan {
+func (d describer) plan(c *option) result.Plan {
 	name := string(c.kind)
 	if c.kind == result.StrategyPlan {
 		name = "with " + c.strategy()
 	}
-	out := result.Plan{IsResized: c.isResized()}
+	out := result.Plan{UnsafeShards: d.unsafeShards(c)}
 	out.Verdict, out.Flaw = d.judge(c.plan)
 	for i, s := range c.stages {
 		stageName := name
@@ -290,39 +291,26 @@ func (d describer) plan(c *column) result.Plan {
 		}
 		described := d.stage(s, stageName)
 		described.Changes = slices.DeleteFunc(described.Changes, func(change result.Change) bool {
-			return slices.Contains(out.Changes(), change)
+			return slices.ContainsFunc(out.Changes(), func(old result.Change) bool { return old.Name == change.Name })
 		})
-		if c == d.chosen && i < len(d.steps) {
-			described.Steps = d.steps[i]
+		described.Transition = c.transitions[i]
+		if run := described.ReshardingRun(); run != nil {
+			run.Run.Name = result.StrategyName(stageName + " resharding")
 		}
 		out.Stages, out.Cost = append(out.Stages, described), out.Cost.Plus(described.Cost)
 		isOtherType := described.Design.NodeType != d.settings.Node.Type
 		out.HasEstimatedSpeed = out.HasEstimatedSpeed || isOtherType && d.node(s.approach, s.machine).hasEstimatedSpeed
-		out.LacksFix = out.LacksFix || s.strategy != d.Strategy && d.todaysFix() != nil && d.fixOf(s.design) == nil
-		out.NeedsDowntime = out.NeedsDowntime || d.needsDowntime(s.design)
+		out.LacksFix = out.LacksFix || s.hasFix && len(d.fixOf(s.design)) < len(d.fix.Settings)
 	}
 	if d.isPriced(c.peak().design) {
-		out.HighestMonth = d.highestMonth(c.plan)
+		month := result.Phase{Demand: c.last().Demand, Hours: result.HoursPerMonth}
+		month.BusyHours = d.meanLoad() * month.Hours
+		out.HighestMonth, out.LastMonth = d.highestMonth(c.plan), d.bill(c.last().design, month).Total()
 	}
 	faster, fasterCourse := d.withFasterGrowth(c.limit)
 	out.Limit, out.FasterLimit = d.deadline(c.limit, d.course, name), d.deadline(faster, fasterCourse, name)
 	out.Trend, out.TradeOffs = d.trend(c.plan), d.tradeOffs(c.peak().approach)
-	out.Smaller = c.smaller
 	return out
-}
-
-// needsDowntime reports whether d takes a new cluster. Only Sentinels can be added to running servers, unless a
-// provider has a procedure for more.
-func (r *reviewer) needsDowntime(d design) bool {
-	kind := d.settings.Cluster.Kind
-	if kind != r.settings.Cluster.Kind && kind != scenario.KindSentinel && r.settings.Provider() == "" {
-		return true
-	}
-	set := slices.Concat(d.stated, patchOf(d.changes))
-	if d.balance != "" {
-		set = set.Set("cluster.balance", d.balance)
-	}
-	return r.settings.PermissionFor(set).Access == catalog.WithDowntime
 }
 
 func (d describer) stage(s stage, name string) result.Stage {
@@ -331,13 +319,14 @@ func (d describer) stage(s stage, name string) result.Stage {
 		out.Start = d.cell(d.find(s.design, s.start), name+" start")
 	}
 	out.Design, out.Failure = out.Cell.Design, d.worstFailure(s.duty)
+	out.HasMissedOnce = d.missedOnce[s.design]
 	for _, phase := range d.phases[s.first : s.last+1] {
 		if d.isPriced(s.design) {
 			out.Cost = out.Cost.Plus(d.bill(s.design, phase))
 		}
 	}
 	for _, c := range slices.Concat(s.changes, s.layoutChanges()) {
-		if c.Action != "" {
+		if c.Name != "" {
 			out.Changes = append(out.Changes, c.Change)
 		}
 	}
@@ -401,6 +390,14 @@ func (r *reviewer) convert(c *cell, name string) *result.Cell {
 	return out
 }
 
+// describeDesigns returns the servers of each stage of p.
+func (r *reviewer) describeDesigns(p *plan) (all []result.Design) {
+	for _, s := range p.stages {
+		all = append(all, r.describeDesign(s.design))
+	}
+	return all
+}
+
 // describeDesign returns the servers of d, which may not have been run yet.
 func (r *reviewer) describeDesign(d design) result.Design {
 	s, err := r.settingsOf(duty{d, now}, nil)
@@ -416,7 +413,8 @@ func (r *reviewer) tradeOffs(a *approach) []result.TradeOff {
 	if a == r.today.approach || i < 0 {
 		return nil
 	}
-	ofServers := []result.TradeOffKind{result.Machines, result.Memory, result.MoreHardware, result.IOThreads}
+	ofServers := []result.TradeOffKind{result.Machines, result.Memory, result.MoreHardware, result.IOThreads,
+		result.FewerReplicas}
 	return slices.DeleteFunc(assess(r.cells[i], r.baseline).TradeOffs, func(t result.TradeOff) bool {
 		return slices.Contains(ofServers, t.Kind)
 	})
@@ -430,14 +428,23 @@ func assess(c, baseline *cell) *result.Strategy {
 }
 
 // plainRuns returns the runs behind the numbers of a review, each once. Its failures are not plain runs.
-func plainRuns(r *result.Review) (runs []result.PlainRun) {
+func plainRuns(r *result.Review) []result.PlainRun {
 	var all []result.PlainRun
 	for _, c := range r.Cells() {
 		all = append(all, c.Checks.Runs()...)
 	}
-	for _, s := range cmp.Or(r.Plan(), new(result.Plan)).Stages {
-		all = append(all, s.Steps.Runs()...)
+	for _, p := range r.Plans {
+		for _, s := range p.Stages {
+			if c := s.ReshardingRun(); c != nil {
+				all = append(all, c.Run)
+			}
+		}
 	}
+	return distinct(all)
+}
+
+// distinct returns the first run with each name.
+func distinct(all []result.PlainRun) (runs []result.PlainRun) {
 	for _, run := range all {
 		if !slices.ContainsFunc(runs, func(other result.PlainRun) bool { return other.Name == run.Name }) {
 			runs = append(runs, run)

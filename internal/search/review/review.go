@@ -8,12 +8,12 @@
 //   - A design is an approach with servers. The designs of one family differ only in their number of shards.
 //   - A cell is a design under one demand, with the runs that have measured it.
 //   - A plan gives each phase a design. Its stages are the series of phases that have the same one.
-//   - A column is a plan that the review shows: no change, today's nodes resized, a strategy, or the cheapest found
-//     with today's replicas or with fewer.
+//   - An option is a plan that the review shows: no change, today's nodes resized, a strategy, other servers, a hot
+//     key or hash tag spread, or fewer replicas.
 //
-// The review has one table of cells, and a line through them predicts every other design. The plan that a column would
-// have according to those predictions gets the next run. That repeats until the plan consists of measured cells. Every
-// column then has the same checks, and the cheapest that passes is chosen.
+// The review has one table of cells, and a line through them predicts every other design. The plan that an option
+// would have according to those predictions gets the next run. That repeats until the plan consists of measured cells.
+// Every option then has the same checks. The review chooses none, because it cannot price downtime or work.
 //
 // Package capacity runs and judges the cells, and package reports/reviewdoc writes the document.
 package review
@@ -54,8 +54,9 @@ type Options struct {
 
 	// OnStage, if not nil, is called as each stage of the review begins. The first has the number 1.
 	OnStage func(name string, number, of int)
-	// OnEstimate, if not nil, is called once today's cluster has had its first run.
-	OnEstimate func(result.Estimate)
+	// OnEstimate, if not nil, is called once today's cluster has had its first run, with the designs of a plan that
+	// seems to be enough, or with none. They are often wrong if CPU or latency is the limit.
+	OnEstimate func([]result.Design)
 	// OnPlan, if not nil, is called with the designs of each plan that is about to be confirmed.
 	OnPlan func([]result.Design)
 }
@@ -78,8 +79,8 @@ func Run(ctx context.Context, s *scenario.Scenario, o Options) (*result.Review, 
 		run  func(context.Context) error
 	}{
 		{"measuring today's cluster", r.measureToday},
-		{"comparing the plans", r.comparePlans},
-		{"ordering the steps", r.orderSteps},
+		{"comparing the options", r.compareOptions},
+		{"finding the disruption", r.describeTransitions},
 		{"varying the assumptions", r.varyAssumptions},
 	}
 	for i, stage := range stages {
@@ -119,16 +120,14 @@ type reviewer struct {
 
 	table
 	baseline    *cell  // today's cluster as the scenario describes it, under today's demand
-	today       design // the same cluster, with the fixes that let it recover
+	today       design // the same cluster, with the fix that lets it recover
 	mustRebuild bool   // it cannot recover, so no plan that the review makes keeps it
 	recoveries
 
-	columns   []*column
-	chosen    *column // nil until all columns have been checked
+	options   []*option
 	breakdown *deadline
 	closest   *cell // see [result.Review.Closest]
 
-	steps       []*result.Transition // for each stage of the chosen plan
 	assumptions []assumption
 
 	out *result.Review
@@ -157,22 +156,13 @@ func (r *reviewer) measureToday(ctx context.Context) (err error) {
 	return nil
 }
 
-// estimate returns the plan that the review would choose if its predictions were right, apart from the strategies.
-func (r *reviewer) estimate() result.Estimate {
-	e := result.Estimate{Forecast: r.forecast, Phases: r.phases, Today: r.describeDesign(r.today)}
-	p := r.bestResized(r.today.approach, 0)
-	if p == nil || r.isAboutSavings() {
-		p = r.best(question{families: slices.Concat(r.anyServers(), r.withFewerReplicas())})
+// estimate returns the designs that the review would find if its predictions were right, or nil.
+func (r *reviewer) estimate() []result.Design {
+	p := r.bestResized(r.today.approach)
+	if p == nil {
+		p = r.best(r.anyServers())
 	}
-	if p != nil {
-		e.Plan = new(result.Plan)
-		for _, s := range p.stages {
-			waits := r.isForLessDemand(s) && !r.mayStartEarly(s)
-			e.Plan.Stages = append(e.Plan.Stages,
-				result.Stage{First: s.first, Last: s.last, Waits: waits, Design: r.describeDesign(s.design)})
-		}
-	}
-	return e
+	return r.describeDesigns(cmp.Or(p, new(plan)))
 }
 
 // mostGrowth is the highest demand that can be reviewed, as a multiple of today's.
@@ -198,10 +188,10 @@ func newReviewer(s *scenario.Scenario, o Options) (*reviewer, error) {
 
 		memorySlack: 1,
 		recoveries: recoveries{
-			atLightLoad: map[design]*result.Check{}, underLoad: map[duty]*result.Check{}, fixSearches: map[bool]int{},
+			atLightLoad: map[design]*result.Check{}, underLoad: map[duty]*result.Check{}, missedOnce: map[design]bool{},
 		},
 	}
-	r.lab.KeepRuns() // A strategy often has the same settings as another column.
+	r.lab.KeepRuns() // A strategy often has the same settings as another option.
 	if err := r.checkInput(); err != nil {
 		return nil, err
 	}

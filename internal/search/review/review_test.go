@@ -12,9 +12,9 @@ import (
 	"sync/atomic"
 	"testing"
 
-	"hotslot/internal/patch"
 	"hotslot/internal/run/lab"
 	"hotslot/internal/scenario"
+	"hotslot/internal/search/capacity"
 	"hotslot/internal/testutil/golden"
 	"hotslot/internal/testutil/tier"
 	"hotslot/reports/plots"
@@ -98,6 +98,8 @@ func planOf(r *result.Review, kind result.PlanKind) *result.Plan {
 	return nil
 }
 
+func resized(r *result.Review) *result.Plan { return planOf(r, result.ResizedPlan) }
+
 // planNamed returns the plan of a strategy.
 func planNamed(t *testing.T, r *result.Review, strategy string) *result.Plan {
 	t.Helper()
@@ -117,27 +119,33 @@ func want[T comparable](t *testing.T, what string, got, want T) {
 
 // A reviewCase is a question with the answer that was worked out on paper.
 type reviewCase struct {
-	name     string
-	options  Options
-	text     string // added to the scenario
-	set      []string
-	plan     string         // the chosen one; see outline
-	cheapest string         // the cheapest found, if it is to be checked
-	says     []string       // on the page
-	isLarge  bool           // only the full tier has it
-	verdict  result.Verdict // Pass by default
-	check    func(*testing.T, *result.Review)
+	name    string
+	options Options
+	text    string // added to the scenario
+	set     []string
+	plan    string         // of an option that has the verdict of the review; see outline
+	other   string         // the option with other servers, if it is to be checked
+	says    []string       // on the page
+	isLarge bool           // only the full tier has it
+	verdict result.Verdict // Pass by default
+	check   func(*testing.T, *result.Review)
 }
 
 func (c reviewCase) run(t *testing.T, text string) {
 	t.Parallel()
 	r := reviewed(t, text+c.text, c.options, c.set...)
 	want(t, "the verdict", r.Verdict, cmp.Or(c.verdict, result.Pass))
-	if got := outline(r.Plan()); got != c.plan {
-		t.Fatalf("the plan is %q, want %q", got, c.plan)
+	var got []string
+	for _, p := range r.Plans {
+		if p.Verdict == r.Verdict && p.Verdict != result.Fail {
+			got = append(got, outline(&p))
+		}
 	}
-	if c.cheapest != "" {
-		want(t, "the cheapest plan", outline(planOf(r, result.CheapestPlan)), c.cheapest)
+	if !slices.Contains(got, c.plan) && (got != nil || c.plan != "") {
+		t.Fatalf("the options are %q, want %q among them", got, c.plan)
+	}
+	if c.other != "" {
+		want(t, "the other servers", outline(planOf(r, result.OtherServersPlan)), c.other)
 	}
 	for _, words := range c.says {
 		if !strings.Contains(markdown(t, r), words) {
@@ -169,10 +177,22 @@ func hasDeadlines(limit, breakdown int) func(*testing.T, *result.Review) {
 
 // hasFix checks that today's cluster fails its failure test, and that the plan passes it with options of the library.
 func hasFix(t *testing.T, r *result.Review) {
-	if len(r.Fixes) != 1 || !r.Fixes[0].OnClients || r.Fixes[0].Options == nil || r.Fixes[0].Without.SLO.IsMet() {
-		t.Fatalf("got the fixes %+v, want one for the library that today's cluster lacks", r.Fixes)
+	if r.Fix == nil || r.Fix.Options == nil || r.Fix.Without.SLO.IsMet() {
+		t.Fatalf("got the fix %+v, want one for the library that today's cluster lacks", r.Fix)
 	}
-	want(t, "the times that the page has the fix", strings.Count(markdown(t, r), r.Fixes[0].Options[0]), 1)
+	want(t, "the times that the page has the fix", strings.Count(markdown(t, r), r.Fix.Options[0]), 1)
+}
+
+func hasNoFix(t *testing.T, r *result.Review) { want(t, "the fix", r.Fix, nil) }
+
+// disruptions returns those of the last change of p.
+func disruptions(p *result.Plan) string {
+	for _, s := range slices.Backward(p.Stages) {
+		if s.Transition != nil {
+			return fmt.Sprint(s.Transition.Disruptions)
+		}
+	}
+	return ""
 }
 
 const (
@@ -215,10 +235,10 @@ var smallCases = []reviewCase{
 	{name: "busiest stage is not the last", options: Options{Growth: 0.115}, plan: "3+1, 5+1 from 12",
 		says: []string{"grow 11.5% a month", "or when CPU on the busiest node reaches 70%"},
 		check: func(t *testing.T, r *result.Review) {
-			if p := r.Plan(); p.Limit.Month < 16 || p.Limit.Month > 17 || p.FasterLimit.Month != 13 {
+			if p := resized(r); p.Limit.Month < 16 || p.Limit.Month > 17 || p.FasterLimit.Month != 13 {
 				t.Errorf("it lasts until month %d or %d, want 16 to 17, or 13", p.Limit.Month, p.FasterLimit.Month)
 			}
-			want(t, "the stages in the failure test", len(run(t, r.FailureTest.Text, scenario.Options{}).Strategies), 2)
+			want(t, "the stages in the failure test", len(failuresOf(t, r, resized(r))), 2)
 		}},
 	{name: "too few operations for the advice", options: Options{Load: 2, Options: lab.Options{Operations: 10e3}},
 		set: []string{`workload.app.keys="{acme}:%d"`}, verdict: result.Inconclusive},
@@ -230,12 +250,12 @@ var smallCases = []reviewCase{
 	}, text: `workload.nightly = { kind = "burst", keys = "j:%d", count = 9000, size = 9000,
 	every = "24h", from = "200ms", workers = 8, rate_limit = "1200/s" }`},
 	{name: "large enough", plan: "3+1", says: []string{"load and data"}, check: func(t *testing.T, r *result.Review) {
-		want(t, "the cost of the year", math.Round(r.Plan().Cost.Total()), 12*600)
-		want(t, "the steps", r.Plan().Stages[0].Steps, nil)
-		want(t, "the columns", len(r.Plans), 1)
+		want(t, "the cost of the year", math.Round(resized(r).Cost.Total()), 12*600)
+		want(t, "the transition", resized(r).Stages[0].Transition, nil)
+		want(t, "the options", len(r.Plans), 1)
 	}},
 	// Three shards reach 70% at 3.5 times the load.
-	{name: "more load", options: Options{Load: 4}, plan: "5+1", says: []string{"With 4 shards, service"},
+	{name: "more load", options: Options{Load: 4}, plan: "5+1", says: []string{"would fit 4 shards"},
 		check: func(t *testing.T, r *result.Review) {
 			unchanged := &r.Plans[0]
 			if use := unchanged.Peak().Cell.Use[result.CPUResource]; use < 0.77 || use > 0.87 {
@@ -257,8 +277,8 @@ var smallCases = []reviewCase{
 		plan: "3+1, 5+1 from 2, 7+1 from 8", check: hasDeadlines(2, 5)},
 	{name: "sale", options: Options{Load: 4}, set: []string{sale}, plan: "5+1, 3+1 from 2",
 		check: func(t *testing.T, r *result.Review) {
-			want(t, "the cost of the month", r.Plan().HighestMonth, math.Round(600+400*7*24/730.0))
-			want(t, "the shards after the way back", r.Plan().Stages[1].Steps.Steps[0].After.Shards, 3)
+			want(t, "the cost of the month", resized(r).HighestMonth, math.Round(600+400*7*24/730.0))
+			want(t, "the way back", resized(r).Stages[1].Transition.Settings.Strings()[0], "cluster.primaries=3")
 		}},
 	{name: "sale after growth", options: Options{Load: 3, Growth: 0.1, Months: 3}, set: []string{sale},
 		plan: "3+1, 5+1 from 4, 3+1 from 5", says: []string{"After month 3, a sale brings 3.99x today's load"}},
@@ -275,32 +295,32 @@ var smallCases = []reviewCase{
 	{name: "sale keeps equal ranges", options: Options{Load: 4}, text: strings.Replace(tenant, "25%", "13%", 1),
 		set: []string{sale}, plan: "6+1, 3+1 from 2"},
 	{name: "too large", set: []string{"cluster.primaries=9", "cluster.replicas=2"}, plan: "3+1",
-		says: []string{"saves $2,100 (78%)", "going to 3 shards saves $1,800", "none left after a failure"}},
+		says: []string{"would save $1,800 to $2,100", "none left after a failure"}},
 	{name: "growth keeps replicas", options: Options{Load: 4}, set: []string{"cluster.replicas=2"}, plan: "5+2",
 		check: func(t *testing.T, r *result.Review) {
-			want(t, "the plan with fewer replicas", outline(planOf(r, result.FewerReplicasPlan)), "5+1")
+			want(t, "the plan with fewer replicas", planOf(r, result.FewerReplicasPlan), nil)
 		}},
 	// Five small shards cost $1,000, and three large ones $720.
 	{name: "today's type comes first", text: fmt.Sprintf(twoTypes, 120), set: onSmall("3MB"), plan: "5+1 of small",
-		cheapest: "3+1 of large", says: []string{"only if it halves the cost"}},
+		other: "3+1 of large"},
 	// Four shards cannot survive the loss of a zone. The data is 7.46 MB in month 6, and 8.96 MB in month 7.
 	{name: "first change lasts six months", options: Options{DataGrowth: new(0.2), Months: 7},
 		text: fmt.Sprintf(twoTypes, 200), set: onSmall("2.5MB", "cluster.primaries=4"),
-		plan: "10+1 of small, 12+1 of small from 7", cheapest: "3+1 of large"},
+		plan: "10+1 of small, 12+1 of small from 7", other: "3+1 of large"},
 	{name: "budget rules out today's type", options: Options{Budget: 950}, text: fmt.Sprintf(twoTypes, 150),
-		set: onSmall("3MB"), plan: "3+1 of large", says: []string{"✗ budget"}},
-	{name: "over budget", options: Options{Load: 4, Budget: 300}, verdict: result.Fail, says: []string{"✗ budget"}},
+		set: onSmall("3MB"), plan: "3+1 of large", says: []string{"(budget $"}},
+	{name: "over budget", options: Options{Load: 4, Budget: 300}, verdict: result.Fail, says: []string{"(budget $"}},
 	{name: "too few operations", options: Options{Load: 4, Options: lab.Options{Operations: 30e3}}, plan: "5+1",
 		verdict: result.Inconclusive},
 	// Six nodes could serve 3,600 ops/s, but not the three that remain. Nine nodes cost less than the twelve of six
 	// shards.
 	{name: "replica reads with a zone down", options: Options{Load: 6}, set: []string{"client.read_from=any"},
-		plan: "6+1", cheapest: "3+2", says: []string{"further replica to serve reads while a zone is down"},
+		plan: "6+1", other: "3+2", says: []string{"with a zone down"},
 		check: func(t *testing.T, r *result.Review) {
 			if most := r.Plans[0].Limit.Holds.Load; most > 3.5 {
 				t.Errorf("today's cluster lasts up to %v times the load, want what three nodes can do", most)
 			}
-			if use := planOf(r, result.CheapestPlan).Peak().Cell.Use[result.CPUResource]; use < 0.57 {
+			if use := planOf(r, result.OtherServersPlan).Peak().Cell.Use[result.CPUResource]; use < 0.57 {
 				t.Errorf("CPU is at %.2f, want that of two nodes per shard, 0.6", use)
 			}
 		}},
@@ -317,6 +337,21 @@ var smallCases = []reviewCase{
 	},
 	// With equal ranges, the tenant's shard has 600 ops/s and a share of 1,800, and needs 18 shards.
 	{name: "large tenant", options: Options{Load: 4}, text: tenant, plan: "5+1 by load"},
+	// The tenant's 150 ops/s pass 700 in month 14, on any number of shards.
+	{name: "ceiling after the review", options: Options{Growth: 0.12}, plan: "3+1, 5+1 remove-hash-tag from 8",
+		text: tenant + `
+strategy = { today = {}, own.cluster = { primaries = 5, isolate = ["{acme}"] } }`,
+		check: func(t *testing.T, r *result.Review) {
+			for _, p := range []*result.Plan{&r.Plans[0], planNamed(t, r, "own")} {
+				if c := p.Ceiling; c == nil || c.Deadline.Month < 13 || c.Deadline.Month > 15 {
+					t.Errorf("%s has the ceiling %+v, want one near month 14", outline(p), c)
+				}
+			}
+			want(t, "the ceiling without the tag", planOf(r, result.SpreadPlan).Ceiling, nil)
+		}},
+	{name: "distant ceiling", text: tenant, plan: "3+1", check: func(t *testing.T, r *result.Review) {
+		want(t, "the options", len(r.Plans), 1)
+	}},
 	// Three shards have 1,600 ops/s each, where one thread serves 1,810. A plain run with two threads is at 57%.
 	{name: "I/O threads", options: Options{Load: 8}, plan: "3+1 with 2 threads",
 		set: []string{"node.costs.profile=network", "cluster.version=valkey-8.0", "cluster.cores=4"}},
@@ -341,7 +376,7 @@ var smallCases = []reviewCase{
 	// One node is at 60% today, at 69.5% in month 3, and at 73% in month 4.
 	{name: "Sentinel until it is too small", options: Options{Growth: 0.05, Months: 12, MaxCPU: 0.8},
 		set:  []string{"cluster={ kind = 'sentinel', primaries = 1, replicas = 2, down_after = '1s' }"},
-		plan: "1+2, 3+1 cluster-mode from 6"},
+		plan: "1+2, 3+2 cluster-mode from 6"},
 	{name: "shared machines", options: Options{Load: 2}, set: []string{"cluster.machines=3"}, plan: "3+1"},
 	{name: "bandwidth", set: []string{"workload.app.value_size=5000", `network.node_bandwidth="1.1MB/s"`}, plan: "5+1"},
 	{name: "declared cache may stay full", plan: "3+1", says: []string{"may stay as full as it is", "Hit ratio"},
@@ -397,7 +432,7 @@ five.cluster.primaries = 5
 later.load = 2
 less.workload.app.rate = "100/s"`, check: func(t *testing.T, r *result.Review) {
 		want(t, "the strategies left out", fmt.Sprint(r.LeftOut), "[{later other-question} {less other-question}]")
-		want(t, "the name of two equal plans", planNamed(t, r, "five").Name(), "Resized = five")
+		want(t, "equal plans are merged", planNamed(t, r, "five"), resized(r))
 	}},
 	// Three shards pass 70% in month 7, and five in month 10.
 	{name: "strategy is judged as written", options: Options{Growth: 0.2, Months: 11}, plan: "3+1, 7+1 from 7",
@@ -412,14 +447,11 @@ early = { cluster.primaries = 12, month = 2 }`, check: func(t *testing.T, r *res
 			want(t, "the month in which small misses", planNamed(t, r, "small").Limit.Month, 10)
 			want(t, "the month in which late misses", planNamed(t, r, "late").Limit.Month, 7)
 		}},
-	{name: "strategy without servers is resized", options: Options{Load: 4}, plan: "5+1",
-		text: `strategy = { today = {}, few-clients.client.processes = 5 }`, says: []string{"so we resized it"},
-		check: hasStrategy("few-clients", "5+1 few-clients", result.Pass)},
-	{name: "resizing overrules no zones", options: Options{Load: 4}, plan: "5+1",
-		text:  `strategy = { today = {}, one-zone.cluster.zones = 1 }`,
-		check: hasStrategy("one-zone", "3+1 one-zone", result.Fail)},
+	{name: "strategy without servers is not resized", options: Options{Load: 4}, plan: "5+1",
+		text: `strategy = { today = {}, few-clients.client.processes = 5 }`, says: []string{"(limit 70%)"},
+		check: hasStrategy("few-clients", "3+1 few-clients", result.Fail)},
 	{name: "fix overrules no strategy", set: []string{"client.library=lettuce"}, plan: "3+1",
-		text: `strategy = { today = {}, rare.client.refresh_min_interval = "10m" }`, says: []string{"lacks the fix"},
+		text: `strategy = { today = {}, rare.client.refresh_min_interval = "10m" }`, says: []string{"lack the change"},
 		check: hasStrategy("rare", "3+1 rare", result.Fail)},
 	// Clients that time out after 2 s need over 6 s to recover. A strategy gets no fix that overrules it.
 	{name: "recovery close to its limit", plan: "3+1",
@@ -431,22 +463,24 @@ strategy = { today = {}, slow.client.timeout = "2s" }`,
 		check: hasStrategy("slow", "3+1 slow", result.Inconclusive)},
 	{name: "close call gets a fix", plan: "3+1", says: []string{"too close to the limit"},
 		set: []string{`slo=["recovery_time < 8s"]`, "client.timeout=2s", "client.refresh_interval=1s"}},
-	{name: "fix has a price", plan: "3+1", says: []string{"min-replicas-to-write 0", "writes that are then lost"},
+	{name: "servers get no fix", plan: "3+2 more-replicas", check: hasNoFix,
 		set: []string{"node.min_replicas_to_write=1", "workload.app.mix={ get = 0.9, set = 0.1 }"}},
+	// Today's four shards cannot lose a zone, whatever the clients do.
+	{name: "lost quorum hides no fix", plan: "3+1", set: []string{"cluster.primaries=4", "client.library=lettuce"},
+		says: []string{"2 of the 4 primaries"}, check: hasFix},
 	{name: "lost writes need the full rate", plan: "3+1", verdict: result.Inconclusive, set: []string{
 		`slo=["lost_writes < 100", "recovery_time < 10s"]`, "workload.app.mix={ get = 0.5, set = 0.5 }",
 	}},
-	{name: "fix for cluster mode is shown", options: Options{Load: 2}, plan: "3+1 cluster-mode",
+	// Lettuce follows Sentinel by default, but not a failover in cluster mode.
+	{name: "other clients get no fix", options: Options{Load: 2}, verdict: result.Fail, check: hasNoFix,
 		set: []string{
 			"cluster={ kind = 'sentinel', primaries = 1, replicas = 2, down_after = '1s' }", "client.library=lettuce",
 			`slo=["recovery_time < 20s"]`,
 		},
-		says: []string{"Fix, with Cheapest found", "downtime"}},
+		says: []string{"downtime", "does not recover within 20 s"}},
 	{name: "omitted shards count as stated", options: Options{Load: 4, Strategy: "five"}, plan: "5+1",
 		text:  `strategy = { three = {}, five.cluster.primaries = 5 }`,
 		check: hasStrategy("three", "3+1 three", result.Fail)},
-	{name: "resized strategy is not merged", options: Options{Load: 4}, plan: "5+1", says: []string{"so we resized it"},
-		text: `strategy = { today = {}, same.client.processes = 10 }`},
 	{name: "stated month outlasts a sale", options: Options{Load: 2}, set: []string{sale}, plan: "3+1, 3+1 from 2",
 		text:  `strategy = { today = {}, grow = { cluster.primaries = 5, month = 1 } }`,
 		check: hasStrategy("grow", "5+1 grow, 5+1 from 2", result.Pass)},
@@ -459,7 +493,7 @@ strategy = { today = {}, slow.client.timeout = "2s" }`,
 		check: hasStrategy("replicas", "3+1 replicas", result.Fail)},
 	// With a zone down, one node has the reads of two.
 	{name: "trigger is what a dashboard shows", options: Options{Growth: 0.12}, set: []string{"client.read_from=any"},
-		plan: "3+1, 5+1 from 11", says: []string{"before month 11, or when CPU on the busiest node reaches 3"}},
+		plan: "3+1, 5+1 from 11", says: []string{"end of month 10, or when CPU on the busiest node reaches 3"}},
 	{name: "limit on the quota leaves that on the main thread", options: Options{Load: 4}, plan: "5+1 of 4-core pods",
 		set: []string{"node.cpu_limit=4", `slo=["cpu_limit.utilization.max < 95%", "recovery_time < 10s"]`}},
 	// The hottest key has 18% of the load today, which puts its node at 74%, and 14% of it among the keys of month 12.
@@ -500,9 +534,9 @@ strategy = { today = {}, three.workload.jobs.consumers = 3 }`,
 		set: []string{"cluster.primaries=9", "workload.app.rate=5000/s"}, says: []string{"once demand has fallen"}},
 	// Memory is at 97% today.
 	{name: "growing does not wait for the load to fall", options: Options{Load: 0.5}, plan: "5+1",
-		set: withMemory("2.9MB"), says: []string{"Go to 5 shards now"}},
+		set: withMemory("2.9MB"), says: []string{"5 shards now"}},
 	{name: "more zones do not wait for the load to fall", options: Options{Load: 0.5}, plan: "5+1 more-zones",
-		set: withMemory("2.9MB", "cluster.zones=2"), says: []string{"go to 5 shards now"}},
+		set: withMemory("2.9MB", "cluster.zones=2"), says: []string{"5 shards now"}},
 	// Of five shards, one has both hash tags, and would be at 110% of CPU today.
 	{name: "more shards can have to wait", options: Options{Load: 0.4, Data: 2}, plan: "5+1", text: `
 workload.one = { kind = "keys", keys = "{b}:%d", count = 10, rate = "550/s", value_size = 100, mix = { get = 1 } }
@@ -512,7 +546,7 @@ workload.two = { kind = "keys", keys = "{t51}:%d", count = 10, rate = "550/s", v
 	{name: "relief does not wait for the load to fall", options: Options{Load: 0.7}, plan: "5+1",
 		set: []string{"node.costs.speed=0.02", "workload.app.count=10000", "workload.app.rate=7k/s",
 			`slo=["p99 < 6ms", "recovery_time < 10s"]`},
-		says: []string{"Go to 5 shards now"}},
+		says: []string{"5 shards now"}},
 	// The hot key overloads its node today. Small nodes would not help, and could hold under half of the data.
 	{name: "one miss does not excuse another", options: Options{Load: 0.3, Data: 0.1}, plan: "3+1 of small", text: `
 node_types.small = { memory = "1MB", price = "$50/month" }
@@ -529,14 +563,6 @@ workload.hot = { kind = "keys", purpose = "cache", keys = ["h"], rate = "9500/s"
 node_types.large = { memory = "8MB", price = "$120/month" }`,
 		set:  onSmall("5MB", "cluster.primaries=9", "workload.app.rate=5000/s"),
 		says: []string{"once the load has fallen and before the data grows"}},
-	{name: "strategy over the budget is resized", options: Options{Budget: 1100}, plan: "3+1",
-		text: `strategy = { today = {}, few-clients.client.processes = 5 }`, set: []string{"cluster.primaries=9"},
-		says: []string{"It does not pass with today's servers"}},
-	// Three shards would save $1,800, although not enough for the budget.
-	{name: "saving that misses the budget", options: Options{Budget: 700}, plan: "3+1",
-		set: []string{"cluster.primaries=9", "cluster.replicas=2"}, check: func(t *testing.T, r *result.Review) {
-			want(t, "the page denies it", strings.Contains(markdown(t, r), "nothing can be saved"), false)
-		}},
 	// One zone has two of the three Sentinels, and any failover can leave the primary there.
 	{name: "Sentinel in two zones", plan: "1+1 more-zones", says: []string{"Sentinels"},
 		set: []string{"cluster={ kind = 'sentinel', primaries = 1, replicas = 2, zones = 2, down_after = '1s' }"},
@@ -571,24 +597,16 @@ node_types.large = { memory = "8MB", price = "$120/month" }`,
 		says: []string{"The limits on CPU and bandwidth are tightened", "just above what it needs today"}},
 	// Nine large nodes cost $1,800, nine small ones $900, and six small ones $600.
 	{name: "saving that keeps the replicas", text: fmt.Sprintf(twoTypes, 200), plan: "3+1 of small",
-		set: append(onSmall("1MB", "cluster.replicas=2"), "node.type=large"), cheapest: "3+2 of small",
-		says: []string{"With today's replicas, going to 3 shards of small saves $900"}},
-	{name: "catch is said once", plan: "3+1 fewer", says: []string{"none left after a failure."},
+		set: append(onSmall("1MB", "cluster.replicas=2"), "node.type=large"), other: "3+2 of small",
+		says: []string{"would save $900 to $1,200"}},
+	{name: "catch is said once", plan: "3+1 fewer", says: []string{"none left after a failure |"},
 		text: `strategy = { today.cluster.replicas = 2, fewer.cluster.replicas = 1 }`},
 	{name: "some shards give up a replica", options: Options{Growth: 0.01}, plan: "3+2 thin",
 		text: `strategy = { today.cluster.replicas = 2, thin.cluster.replicas = [2, 1, 1] }`,
-		says: []string{"The catch: with 1 replica instead of 2, a shard has none left after a failure."}},
+		says: []string{"none left after a failure"}},
 	{name: "catch is that of the shard with the fewest replicas", options: Options{Growth: 0.01}, plan: "3+2 thin",
 		text: `strategy = { today.cluster.replicas = 3, thin.cluster.replicas = [2, 1, 1] }`,
-		says: []string{"The catch: with 1 replica instead of 3, a shard has none left after a failure."}},
-	// The strategy is the cheapest found too, and costs 28% less than five small shards.
-	{name: "strategy need not halve the cost", plan: "3+1 of large big", set: []string{
-		`prices={ machine = "" }`, "workload.app.count=100", "cluster.extra_data=3MB",
-	},
-		text: fmt.Sprintf(twoTypes, 120) + `strategy = { today.node.type = "small", big.node.type = "large" }`,
-		check: func(t *testing.T, r *result.Review) {
-			want(t, "the page claims it", strings.Contains(markdown(t, r), "over twice as much"), false)
-		}},
+		says: []string{"none left after a failure"}},
 	{name: "miss with a zone down says so", options: Options{Load: 4}, plan: "5+1",
 		text: `strategy = { today = {}, reads = { client.read_from = "any", cluster.replicas = 1 } }`,
 		says: []string{"(limit 70%) with a zone down"}},
@@ -644,19 +662,19 @@ var fileCases = []reviewCase{
 	// Memory is at 39%, and ln 2.06 / ln 1.05 = 14.8.
 	{name: "lasts-over-a-year", options: Options{Growth: 0.05}, plan: "6+1", check: hasDeadlines(15, -1)},
 	// 1.4 GB × 1.06^10 > 2.4 GB.
-	{name: "sentinel-fills-up", options: Options{Growth: 0.06}, plan: "1+2 of vm, 3+1 of vm cluster-mode from 3",
+	{name: "sentinel-fills-up", options: Options{Growth: 0.06}, plan: "1+2 of vm, 3+2 of vm cluster-mode from 3",
 		check: func(t *testing.T, r *result.Review) {
 			hasDeadlines(3, 10)(t, r)
 			want(t, "the resources shown while writes fail", len(r.Plans[0].Peak().Cell.Use), 1)
 		}},
 	{name: "sale-with-more-sessions", options: Options{Load: 3, Data: 3}, set: []string{sale},
 		plan: "8+1 of cache.r7g.large, 3+1 of cache.r7g.large from 2", check: func(t *testing.T, r *result.Review) {
-			want(t, "the further cost", math.Round(r.Plan().Cost.Nodes-6*0.219*730), 368)
+			want(t, "the further cost", math.Round(resized(r).Cost.Nodes-6*0.219*730), 368)
 		}},
 	// The peak sends 6.1 Gbit/s, and three shards have 2.8. The shard with the hottest keys takes 11 of them.
 	{name: "sale-bound-by-bandwidth", options: Options{Load: 4}, set: []string{sale},
-		plan:     "11+1 of cache.r7g.large, 3+1 of cache.r7g.large from 2",
-		cheapest: "5+1 of cache.m7g.xlarge, 3+1 of cache.r7g.large from 2",
+		plan:  "11+1 of cache.r7g.large, 3+1 of cache.r7g.large from 2",
+		other: "5+1 of cache.m7g.xlarge, 3+1 of cache.r7g.large from 2",
 		check: func(t *testing.T, r *result.Review) {
 			hasFix(t, r)
 			if use := r.Plans[0].Peak().Cell.Use; use[result.BandwidthResource] < 2 || use[result.CPUResource] != 0 {
@@ -676,7 +694,7 @@ var fileCases = []reviewCase{
 		options: Options{Load: 1.5},
 		plan:    "3+1",
 		check: func(t *testing.T, r *result.Review) {
-			c := r.Plan().Peak().Cell
+			c := resized(r).Peak().Cell
 			want(t, "the peak", c.Rate, 1500)
 			if offered := c.Checks[0].Offered; math.Abs(offered-1500) > 100 ||
 				c.Checks.Find(result.ScheduleRun) == nil {
@@ -696,7 +714,8 @@ var fileCases = []reviewCase{
 	// 6 GB × 1.05^6 > 80% of 10 GB.
 	{name: "data-is-no-step", options: Options{Growth: 0.05}, plan: "1+1 of box, 3+1 of box cluster-mode from 6",
 		check: func(t *testing.T, r *result.Review) {
-			want(t, "the steps", len(r.Plan().Stages[1].Steps.Steps), 1)
+			set := r.Cheapest().Stages[1].Transition.Settings
+			want(t, "the data is a setting", set.Touches("workload") || set.Touches("cluster.extra_data"), false)
 		}},
 	// Memory is at 92% on three shards, 69% on four and 55% on five.
 	{name: "memory-at-92", options: Options{Headroom: 0.3}, plan: "5+1 of cache.r7g.large",
@@ -716,18 +735,50 @@ var fileCases = []reviewCase{
 	// The key's node sends 72 MB/s for it in the sale, and may send 94. Its share of the other 216 takes ten shards.
 	{name: "hot-key-fills-a-link", options: Options{Load: 4}, set: []string{sale},
 		plan: "10+1 of cache.r7g.large, 3+1 of cache.r7g.large from 2", says: []string{"The key product:0 is"}},
+	// The export comes every six hours, and so also at the peak.
+	{name: "ramp-and-job", plan: "5+1", check: func(t *testing.T, r *result.Review) {
+		if offered := r.Today.Checks[0].Offered; offered < 850 {
+			t.Errorf("the peak has %.0f ops/s, want 700 and most of the export's 300", offered)
+		}
+	}},
+	// The hot key needs 120 MB/s of 117 in the sale, and one node serves it while a zone is down.
+	{
+		name:    "sale-with-replica-reads",
+		options: Options{Load: 4},
+		set:     []string{sale},
+		plan:    "3+1 of cache.r7g.large local-cache, 3+1 of cache.r7g.large from 2",
+		says:    []string{"up with a zone down"},
+		check: hasStrategy("replica-reads", "3+1 of cache.r7g.large replica-reads, 3+1 of cache.r7g.large from 2",
+			result.Fail),
+	},
+	{name: "launch-with-threads", options: Options{Load: 3.5}, set: []string{sale}, isLarge: true,
+		plan: "5+1 of vm, 3+1 of vm from 2", says: []string{
+			"| CPU (measured today) | 30% |", "(21k ops/s)", "CPU rises more slowly", "so far from 1",
+			"every node restarts", "has not been measured",
+		}},
+	// Eight shards are at 64% with 3,400 ops/s each, and the tenant alone has 4,250 today.
+	{name: "hot-tag", options: Options{Growth: 0.04}, isLarge: true, says: []string{"would pass 70% CPU today"},
+		plan: "6+1 of cache.r7g.large remove-hash-tag, 8+1 of cache.r7g.large from 8"},
+	{name: "own-shard", options: Options{Growth: 0.06}, isLarge: true, plan: "3+1 of cache.r6g.xlarge",
+		check: func(t *testing.T, r *result.Review) {
+			want(t, "the disruption of an own shard", disruptions(planNamed(t, r, "own-shard")), "[downtime]")
+			want(t, "that of other nodes", disruptions(r.Cheapest()), "[replacement resharding]")
+		}},
+	// With the first seed, seven shards with two replicas split an election. 14 nodes cost $0.206/h each.
+	{name: "unlucky-seed", options: Options{Headroom: 0.3}, isLarge: true, plan: "7+2 of cache.r6g.large",
+		says: []string{"One of 5 runs", "| $0.206/h | $2,105 |"}, check: hasNoFix},
 
 	// Memory is at 62%, and passes 80% in month 7. The year ends with 59.2 GiB.
 	{name: "review-growth", options: Options{Growth: 0.04}, isLarge: true,
-		plan: "3+1 of cache.r7g.xlarge, 5+1 of cache.r7g.xlarge from 7", says: []string{"With 4 shards"},
+		plan: "3+1 of cache.r7g.xlarge, 5+1 of cache.r7g.xlarge from 7", says: []string{"would fit 4 shards"},
 		check: func(t *testing.T, r *result.Review) {
 			hasFix(t, r)
-			want(t, "the options of the fix", len(r.Fixes[0].Options), 1)
-			want(t, "the cost of the nodes", math.Round(r.Plan().Cost.Nodes/10), 2450)
+			want(t, "the options of the fix", len(r.Fix.Options), 1)
+			want(t, "the cost of the nodes", math.Round(resized(r).Cost.Nodes/10), 2450)
 		}},
 	// Memory is at 63%, and passes 80% in month 8. The year ends with 428 GiB. With seed 1, the eight elections
-	// after the loss of a zone split the votes, as in about one seed in ten, and that decides the review instead.
-	{name: "review-large", options: Options{Growth: 0.03}, isLarge: true, set: []string{"seed=2"},
+	// after the loss of a zone split the votes, as in about one seed in ten.
+	{name: "review-large", options: Options{Growth: 0.03}, isLarge: true,
 		plan: "24+1 of cache.r7g.xlarge, 28+1 of cache.r7g.xlarge from 8"},
 	// Memory is at 72%, and month m needs 56.6 GiB × 1.06^m / (19.74 GiB × 80%) shards: 6 up to month 8, and then 8.
 	{name: "four-shards-grow", options: Options{Growth: 0.06}, isLarge: true,
@@ -735,8 +786,8 @@ var fileCases = []reviewCase{
 	{name: "savings", options: Options{Load: 1.3, Data: 1.3}, isLarge: true, plan: "5+1 of cache.r6g.large"},
 	// The sale sends 6.1 Gbit/s. Five shards of an xlarge type carry that for less than the 11 of today's type.
 	{name: "review-sale", options: Options{Load: 4, Data: 1.8}, isLarge: true,
-		plan:     "11+1 of cache.r7g.large, 3+1 of cache.r7g.large from 2",
-		cheapest: "5+1 of cache.m7g.xlarge, 3+1 of cache.r7g.large from 2"},
+		plan:  "11+1 of cache.r7g.large, 3+1 of cache.r7g.large from 2",
+		other: "5+1 of cache.m7g.xlarge, 3+1 of cache.r7g.large from 2"},
 	// The load fits until month 13, but four shards cannot lose a zone.
 	{name: "nightly-job", options: Options{Growth: 0.05}, isLarge: true, plan: "5+1 of 2-core, 8 GiB pods"},
 }
@@ -746,11 +797,11 @@ var fileCases = []reviewCase{
 func TestLatencyIsNotEstimated(t *testing.T) {
 	tier.Slow(t)
 	t.Parallel()
-	var estimate result.Estimate
+	var estimate []result.Design
 	r := reviewed(t, readQuestion(t, "latency"), Options{
-		Growth: 0.08, DataGrowth: new(0.0), OnEstimate: func(e result.Estimate) { estimate = e },
+		Growth: 0.08, DataGrowth: new(0.0), OnEstimate: func(e []result.Design) { estimate = e },
 	}, `network.latency={ within = "100us", between = "100us" }`)
-	want(t, "the estimate", outline(estimate.Plan), "3+1 of cache.m7g.large")
+	want(t, "the estimate", fmt.Sprint(estimate), fmt.Sprint([]result.Design{r.Today.Design}))
 	want(t, "the verdict on no change", r.Plans[0].Verdict, result.Fail)
 	want(t, "the verdict", r.Verdict, result.Pass)
 	if month := r.Plans[0].Limit.Month; month < 9 || month > 11 { // The margin can take a month or two.
@@ -799,7 +850,7 @@ func TestExample(t *testing.T) {
 		t.Fatal(err)
 	}
 	r := reviewed(t, string(text), Options{Growth: 0.04})
-	want(t, "the plan", outline(r.Plan()), "3+1 of cache.r7g.large, 5+1 of cache.r7g.large from 5")
+	want(t, "the plan", outline(resized(r)), "3+1 of cache.r7g.large, 5+1 of cache.r7g.large from 5")
 	want(t, "the verdict on four shards", planNamed(t, r, "four-shards").Verdict, result.Fail)
 	hasFix(t, r)
 	r.Scenario.File, r.Scenario.SimulatorVersion, r.Command = "growth.toml", "", "simulate run review/confirm.toml"
@@ -825,6 +876,11 @@ func TestStoppedReview(t *testing.T) {
 				cancel()
 			}
 		}
+		o.OnStage = func(_ string, number, _ int) {
+			if number > 2 { // The options have had their tests.
+				cancel()
+			}
+		}
 		r, err := Run(ctx, parse(t, small), o)
 		cancel()
 		if !errors.Is(err, context.Canceled) || r == nil || !r.Partial || r.Verdict == result.Fail {
@@ -834,7 +890,7 @@ func TestStoppedReview(t *testing.T) {
 		if r.Verdict == result.Pass {
 			break
 		}
-		hasKeptPlan = hasKeptPlan || r.Plan() != nil
+		hasKeptPlan = hasKeptPlan || r.Cheapest() != nil
 	}
 	if !hasKeptPlan {
 		t.Error("no stopped review shows the plan that it was confirming")
@@ -882,19 +938,6 @@ func TestUntestedFailoverOfTodayIsListed(t *testing.T) {
 	}
 	sharded := r.design(r.asCluster(r.today.approach).own(), 3)
 	want(t, "the omissions of a plan that ends with three shards", len(r.omissions(duty{sharded, now})), 1)
-}
-
-// The policy for reads is a setting of the clients, although a workload can state it.
-func TestFixOnClients(t *testing.T) {
-	r, err := newReviewer(parse(t, small, "client.read_from=any"), Options{})
-	if err != nil {
-		t.Fatal(err)
-	}
-	fix := result.Fix{Settings: patch.Set("workload.app.read_from", "primary")}
-	if err := r.addFix(duty{r.today, now}, fix); err != nil {
-		t.Fatal(err)
-	}
-	want(t, "the fix is on the clients", r.fixes[0].OnClients, true)
 }
 
 func TestMeanLoad(t *testing.T) {
@@ -948,4 +991,23 @@ client.processes = 10
 workload.app = { kind = "keys", keys = "app:%d", count = 10000, rate = "4.6k/s", mix = { get = 0.95, set = 0.05 } }
 workload.big = { kind = "keys", keys = "big:%d", count = 100000, value_size = 20000, rate = "1/s" }
 `)
+}
+
+func TestRuleOutChance(t *testing.T) {
+	for misses, verdict := range map[string]result.Verdict{
+		".xxxx": result.Pass, "x....": result.Pass, "xx...": result.Fail, "x...x": result.Fail,
+	} {
+		lose := func(q capacity.Query) (*result.Check, error) {
+			c := &result.Check{SLO: result.SLO{Verdict: result.Pass}, Failure: new(result.Failure)}
+			if misses[q.SeedOffset] == 'x' {
+				c.SLO.Verdict = result.Fail
+			}
+			return c, nil
+		}
+		r := &reviewer{recoveries: recoveries{missedOnce: map[design]bool{}}}
+		first, _ := lose(capacity.Query{})
+		got, _ := r.ruleOutChance(design{}, first, capacity.Query{}, lose)
+		want(t, "the verdict on "+misses, got.SLO.Verdict, verdict)
+		want(t, "the page tells of "+misses, r.missedOnce[design{}], misses == "x....")
+	}
 }

@@ -1,7 +1,6 @@
 package review
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -14,7 +13,7 @@ import (
 	"hotslot/result"
 )
 
-// This file turns the strategies of the scenario into columns.
+// This file turns the strategies of the scenario into options.
 
 // A strategy is one of the scenario's, other than today's.
 type strategy struct {
@@ -58,8 +57,9 @@ func (r *reviewer) loadStrategy(name string) strategy {
 	case !r.settings.Allows(set):
 		s.reason = result.IsRefused
 	default:
-		c := newChange(name, cmp.Or(own.Description, "apply the strategy "+name), nil)
-		s.approach, err = r.newApproach(name, withCaveats(c, s.Caveats))
+		c := newChange(name, own.Description, nil)
+		c.Caveats = s.Caveats
+		s.approach, err = r.newApproach(name, c)
 		if err != nil {
 			s.reason = result.CannotBeRun
 			break
@@ -69,17 +69,17 @@ func (r *reviewer) loadStrategy(name string) strategy {
 	return s
 }
 
-// addStrategies adds a column for each strategy that can be compared with today's cluster, and lists the others.
+// addStrategies adds an option for each strategy that can be compared with today's cluster, and lists the others.
 func (r *reviewer) addStrategies(ctx context.Context) error {
 	for _, s := range r.strategies {
-		known := len(r.columns)
+		known := len(r.options)
 		reason, err := s.reason, error(nil)
 		if reason == "" {
 			reason, err = r.addStrategy(ctx, s)
 		}
 		if errors.Is(err, ErrLacksKeys) {
 			reason = result.CannotBeRun
-			r.columns = r.columns[:known]
+			r.options = r.options[:known]
 		} else if err := r.unlessTooLarge(err); err != nil {
 			return err
 		}
@@ -90,11 +90,9 @@ func (r *reviewer) addStrategies(ctx context.Context) error {
 	return nil
 }
 
-// addStrategy adds the column of s, or returns the reason why it has none.
+// addStrategy adds the option of s, or returns the reason why it has none.
 func (r *reviewer) addStrategy(ctx context.Context, s strategy) (result.LeftOutReason, error) {
-	a := s.approach
-	written := a.asWritten()
-	written.fixes = len(r.fixes)
+	written := r.withFix(s.approach.asWritten())
 	first, err := r.measure(ctx, written, now, capacity.Normal)
 	switch {
 	case err != nil:
@@ -104,23 +102,14 @@ func (r *reviewer) addStrategy(ctx context.Context, s strategy) (result.LeftOutR
 	case slices.ContainsFunc(assess(first, r.baseline).TradeOffs, escapesLimits):
 		return result.DoesLessWork, nil
 	}
-	c := &column{kind: result.StrategyPlan, isGiven: true}
+	c := &option{kind: result.StrategyPlan, isGiven: true}
 	if err := r.add(ctx, c, func() *plan { return r.asWritten(written, s.Month) }); err != nil {
 		return "", err
 	}
 	if c.plan == nil {
 		return result.CannotBeRun, nil
 	}
-	verdict, _ := r.judge(c.plan)
-	if verdict != result.Fail || a.givesUpGuarantee || r.statesServers(a) || a.overrules(patchOf(a.layout)) {
-		return "", nil
-	}
-	resized := &column{kind: c.kind}
-	err = r.settle(ctx, resized, func() *plan { return r.bestResized(a, s.Month) })
-	if resized.plan != nil && !slices.Equal(resized.stages, c.stages) {
-		*c = *resized
-	}
-	return "", err
+	return "", nil
 }
 
 // escapesLimits reports whether t is work that a strategy leaves out, and that no limit accounts for. Those on memory
@@ -147,19 +136,4 @@ func (r *reviewer) asWritten(d design, month int) *plan {
 		return nil
 	}
 	return r.planOf(designs)
-}
-
-// sizeSettings lists the settings that say how many servers there are, and how large.
-var sizeSettings = []patch.Path{
-	capacity.Primaries, "cluster.kind", "cluster.replicas", "cluster.machines", "cluster.slots",
-	"node.type", "node.cpu_limit", "node.memory_limit", "node.maxmemory",
-}
-
-// statesServers reports whether the strategy of a says which servers to have. It also does so by leaving out something
-// that today's strategy states.
-func (r *reviewer) statesServers(a *approach) bool {
-	today := r.scenario.Strategies[0].Changes
-	return slices.ContainsFunc(sizeSettings, func(path patch.Path) bool {
-		return a.stated.Touches(path) || today.Touches(path)
-	})
 }

@@ -11,8 +11,8 @@ import (
 // misses nothing, that is the resource with the least to spare.
 func (r *reviewer) gauge() result.Gauge {
 	c := cmp.Or(r.find(r.today, peakOf(r.phases)), r.baseline)
-	if len(r.columns) > 0 && r.columns[0].limit != nil {
-		c = cmp.Or(r.columns[0].limit.at, c)
+	if len(r.options) > 0 && r.options[0].limit != nil {
+		c = cmp.Or(r.options[0].limit.at, c)
 	}
 	miss := c.checks.Deciding().Miss()
 	if r.pressure(c.use) <= 1 && miss != nil && !miss.IsDefault && miss.Label != "" {

@@ -20,20 +20,15 @@ type layout struct {
 	before, after *slots.Table
 	primaries     int // including those that are added or removed
 
-	final     *slots.Table // like after, but without gaps in the numbers
-	isExact   bool         // the primaries must get exactly these slots
-	isAtStake bool         // they should, but the provider chooses the slots
+	isExact   bool // the primaries must get exactly these slots
+	isAtStake bool // they should, but the provider chooses the slots
 }
 
 // newLayout plans the resharding. For a target with equal ranges, it does what redis-cli --cluster rebalance does,
 // unless the hot or large slots would then be divided worse than in the runs that have confirmed the target.
-func (p *planner) newLayout() (*layout, error) {
+func (p *planner) newLayout(sizes []int64) (l *layout, err error) {
 	from, to := p.today.cluster().Primaries, p.target.cluster().Primaries
-	l := &layout{before: cmp.Or(p.today.owners, slots.Even(1)), primaries: max(from, to)}
-	sizes, err := p.lab.SlotSizes(p.target.Trial)
-	if err != nil {
-		return nil, err
-	}
+	l = &layout{before: cmp.Or(p.today.owners, slots.Even(1)), primaries: max(from, to)}
 	if !p.target.hasCustomSlots() {
 		if l.after, err = rebalanced(l.before, from, to); err != nil {
 			return nil, err
@@ -46,16 +41,15 @@ func (p *planner) newLayout() (*layout, error) {
 			const noise = 1.08 // of the samples behind the amounts
 			return float64(largest(amounts, l.after)) > noise*float64(largest(amounts, p.target.owners))
 		}
-		l.final = l.after
 		if !isWorse(loads) && !isWorse(sizes) {
 			return l, nil
 		}
 		if p.today.Settings().Provider() != "" {
-			l.final, l.isAtStake = p.target.owners, true
+			l.isAtStake = true
 			return l, nil
 		}
 	}
-	l.after, l.final, l.isExact = matched(l.before, p.target.owners, from, to, sizes), p.target.owners, true
+	l.after, l.isExact = matched(l.before, p.target.owners, from, to, sizes), true
 	return l, nil
 }
 
@@ -158,43 +152,38 @@ func (l *layout) moving() (all []slots.Slot) {
 	return all
 }
 
-// describeSlots adds the slot ranges and the resharding to a step that starts in the given state.
-func (p *planner) describeSlots(ctx context.Context, out *result.TransitionStep, before *state) (err error) {
-	if out.Kind == result.NewClusterStep && p.target.hasCustomSlots() {
-		out.SlotRanges = scenario.SlotLists(p.target.owners, out.After.Shards)
+// describeSlots adds the slot ranges and the resharding to t.
+func (p *planner) describeSlots(ctx context.Context, t *result.Transition) error {
+	keys, sizes, err := p.lab.SlotContents(p.target.Trial)
+	if err != nil {
+		return err
 	}
-	l := p.layout
-	if out.Kind != result.ReshardingStep || l == nil {
-		return nil
+	l, err := p.newLayout(sizes)
+	if err != nil || l.moving() == nil {
+		return err
 	}
 	if l.isExact {
-		out.SlotRanges = scenario.SlotLists(l.after, l.primaries)
+		t.SlotRanges = scenario.SlotLists(l.after, l.primaries)
 	}
-	moving, data := l.moving(), before.data()
-	if moving == nil {
+	t.Resharding = &result.Resharding{DependsOnLayout: l.isAtStake}
+	stored := 1 / max(1, p.Run.Memory) // Full nodes have evicted the rest.
+	extraKeys := p.target.cluster().Extra().Keys() / slots.Count
+	for _, slot := range l.moving() {
+		t.Resharding.Slots++
+		t.Resharding.Keys += float64(stored * (keys[slot] + float64(extraKeys)))
+		t.Resharding.Bytes += float64(stored * float64(sizes[slot]))
+	}
+	if p.today.Settings().Provider() != "" || p.WithoutSample {
 		return nil
 	}
-	r := &result.Resharding{Slots: len(moving), DependsOnLayout: l.isAtStake}
-	out.Resharding = r
-	if before.trial.Settings().Cluster.ExtraData > 0 {
-		r.ExtraKeyBytes = int(before.trial.Settings().Cluster.Extra().ValueBytes())
+	return p.sample(ctx, l, t.Resharding)
+}
+
+// largest returns the most that any primary has of an amount that is given for each slot.
+func largest(amounts []int64, owners *slots.Table) int64 {
+	totals := make([]int64, slices.Max(owners[:])+1)
+	for slot, owner := range owners {
+		totals[owner] += amounts[slot]
 	}
-	gives, takes := make([]bool, l.primaries), make([]bool, l.primaries)
-	for _, slot := range moving {
-		r.Keys += data.keys[slot]
-		r.Bytes += data.bytes[slot]
-		from, to := l.before[slot], l.after[slot]
-		gives[from], takes[to] = true, true
-		r.Exchanges = r.Exchanges || takes[from] || gives[to]
-	}
-	if before.trial.Settings().Provider() != "" || p.WithoutSample {
-		return nil
-	}
-	const timesTheMean, noticeable = 20, 10e6
-	slot := slices.MaxFunc(moving, func(a, b slots.Slot) int { return cmp.Compare(data.bytes[a], data.bytes[b]) })
-	if bytes := data.bytes[slot]; bytes > max(noticeable, timesTheMean*r.Bytes/float64(r.Slots)) {
-		r.Largest = &result.LargeSlot{Slot: int(slot), Bytes: bytes}
-	}
-	r.Sample, err = p.sample(ctx, before)
-	return err
+	return slices.Max(totals)
 }

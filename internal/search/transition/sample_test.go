@@ -24,8 +24,8 @@ const scaleOut = `event.all = { at = "200ms", do = "scale-out", node = "added 0"
 
 func sampleOf(t *testing.T, set ...string) *result.Resharding {
 	t.Helper()
-	r := plan(t, request(t, parse(t, reshardable, set...), "cluster.primaries=4")).Steps[0].Resharding
-	if r.Sample == nil {
+	r := plan(t, request(t, parse(t, reshardable, set...), "cluster.primaries=4")).Resharding
+	if r.Check == nil {
 		t.Fatal("there is no sample")
 	}
 	return r
@@ -53,12 +53,12 @@ func TestEstimate(t *testing.T) {
 				test.full = test.set
 			}
 			r := sampleOf(t, strings.Fields(test.set)...)
-			long := fmt.Sprintf("duration=%.0fs ", 5+1.3*r.Sample.Seconds[1])
+			long := fmt.Sprintf("duration=%.0fs ", 5+1.3*r.Seconds)
 			m := run(t, reshardable+scaleOut, strings.Fields(long+test.full)...).Migrations[0]
-			want, got := m.Duration.Mean/1e6, r.Sample.Seconds
-			t.Logf("estimated %.3g s from %d slots; all take %.3g s", got, r.Sample.Slots, want)
+			want, got := m.Duration.Mean/1e6, r.Seconds
+			t.Logf("estimated %.3g s from %d slots; all take %.3g s", got, r.Slots, want)
 			const tolerance = 0.15
-			if m.SeedsCompleted == 0 || !near(got[0], want, tolerance) || !near(got[1], want, tolerance) {
+			if m.SeedsCompleted == 0 || !near(got, want, tolerance) {
 				t.Errorf("estimated %.3g s, but the whole resharding takes %.3g s", got, want)
 			}
 			if !near(r.Keys, m.Keys.Mean, 0.02) || r.Slots != int(m.Slots.Mean) {
@@ -68,16 +68,12 @@ func TestEstimate(t *testing.T) {
 	}
 }
 
-// Ten values of 1 MB block the source for longer than the SLO allows, but one does not.
-func TestSmallerBatches(t *testing.T) {
+// Ten values of 1 MB block the source for longer than the SLO allows.
+func TestLargeValues(t *testing.T) {
 	tier.Slow(t)
-	s := sampleOf(t, "workload.app.count=200000", "workload.app.value_size=1MB", "workload.app.mix={exists=1}").Sample
-	if s.BatchSize != 1 || !s.Check.SLO.IsMet() {
-		t.Errorf("got batches of %d and a P99 of %v µs", s.BatchSize, s.Check.P99)
-	}
-	s = sampleOf(t, "workload.app.count=20000", "workload.app.value_size=20MB", "workload.app.mix={exists=1}").Sample
-	if s.Check.SLO.IsMet() || s.Stall < 5000 {
-		t.Errorf("got %+v, want a miss", s)
+	s := sampleOf(t, "workload.app.count=200000", "workload.app.value_size=1MB", "workload.app.mix={exists=1}")
+	if s.Check.SLO.Verdict != result.Fail {
+		t.Errorf("got a P99 of %v µs, want a miss", s.Check.P99)
 	}
 }
 
@@ -85,11 +81,11 @@ func TestSampleIsAPlainRun(t *testing.T) {
 	tier.Slow(t)
 	r := request(t, parse(t, reshardable, "workload.app.count=50000", "network.latency=1ms"), "cluster.primaries=2")
 	got := plan(t, r)
-	text, err := r.Scenario.Export(got.Runs()...)
+	text, err := r.Scenario.Export(got.Resharding.Check.Run)
 	if err != nil {
 		t.Fatal(err)
 	}
-	sample, again := got.Steps[0].Resharding.Sample, run(t, text)
+	sample, again := got.Resharding, run(t, text)
 	if again.Latency.P99.Mean != float64(sample.Check.P99) || int(again.Migrations[0].Slots.Mean) != sample.Slots {
 		t.Errorf("got %+v, but a plain run has %+v", sample, again.Migrations)
 	}
@@ -101,16 +97,16 @@ func TestLateBigKey(t *testing.T) {
 	const big = `workload.big = { kind = "keys", keys = "{d}:index", type = "hash", elements = 100_000, rate = "5/s",
 		mix = { hget = 1 } }`
 	got := plan(t, request(t, parse(t, reshardable+big, "workload.app.count=20000"), "cluster.primaries=4"))
-	if s := got.Steps[0].Resharding.Sample; s == nil || s.Check.SLO.Verdict != result.Fail || s.Stall < 50e3 {
-		t.Errorf("got %+v, want a long stall and a miss", s)
+	if s := got.Resharding; s.Check == nil || s.Check.SLO.Verdict != result.Fail {
+		t.Errorf("got %+v, want a miss", s)
 	}
 }
 
 // Two primaries take 1,000 slots each. A slot without keys takes six round trips of 2 ms.
 func TestExactSlots(t *testing.T) {
 	s := parse(t, reshardable, "workload.app.count=100", "network.latency=1ms")
-	got := plan(t, request(t, s, `cluster.slots=["0-6460", "6461-9922", "9923-16383"]`)).Steps[0].Resharding.Sample
-	if got == nil || got.Slots != 2000 || !near(got.Seconds[0], 24, 0.1) {
+	got := plan(t, request(t, s, `cluster.slots=["0-6460", "6461-9922", "9923-16383"]`)).Resharding
+	if got == nil || got.Slots != 2000 || !near(got.Seconds, 24, 0.1) {
 		t.Errorf("got %+v, want 2,000 slots in 24 s", got)
 	}
 }
@@ -118,7 +114,7 @@ func TestExactSlots(t *testing.T) {
 func TestSaturatedCluster(t *testing.T) {
 	tier.Slow(t)
 	got := plan(t, request(t, parse(t, selfHosted, "workload.app.rate=3500/s"), "cluster.primaries=6"))
-	if s := got.Steps[0].Resharding.Sample; s == nil || s.Check.Load != 0.5 || s.Check.Strategy.Overloaded {
+	if s := got.Resharding; s.Check == nil || s.Check.Load != 0.5 || s.Check.Strategy.Overloaded {
 		t.Errorf("got %+v, want a run at half of the load", s)
 	}
 }

@@ -1,15 +1,12 @@
-// Package transition plans the way from today's cluster to another one.
+// Package transition says what it takes to go from one cluster to another: the settings that change, the kinds of
+// disruption, and the slots that move. It leaves their order to the operator.
 //
-// It divides the differences between the two into steps, and orders those so that today's data and today's load fit
-// after each. The usual order adds resources before it takes any away, and a short run checks every state on the way.
 // Where slots move in a way that the simulator models, plain runs give the time that this takes, and what clients
 // notice. A provider's own procedures are not simulated.
 package transition
 
 import (
-	"cmp"
 	"context"
-	"errors"
 	"slices"
 
 	"hotslot/internal/patch"
@@ -23,33 +20,21 @@ import (
 // A Request names the two ends of a transition.
 type Request struct {
 	Scenario *scenario.Scenario
-	// Today is the cluster before the transition, with the load and the data of that time. Its events must be off.
-	Today scenario.Variant
-	// Target is the cluster afterward, with the same data. Its load, duration and events matter only for the placement
-	// of its slots.
-	Target scenario.Variant
-	// WithoutSample leaves out the run that moves slots.
-	WithoutSample bool
-	// Changes names parts of Target.Patch. One that has the name of the target's strategy stands for what that
-	// strategy sets. The shards, replicas, zones, machines and engine need no entry.
-	Changes []Change
-	// Given holds the settings of Target.Patch that need no step, such as the amount of data.
+	// Today and Target are the clusters before and after the transition, with the load and the data of that time. Their
+	// events must be off.
+	Today, Target scenario.Variant
+	// Given holds the settings that are no part of the transition, such as the amount of data.
 	Given patch.Patch
-	// Limits holds the share of each resource that a node may use on the way, unless it uses more at either end.
-	// A resource without an entry may be used up.
-	Limits map[result.NodeResource]float64
+	// Run is a run in normal operation at that time, which shows how busy and how full the nodes are.
+	Run *result.Check
+	// WithoutSample leaves out the runs that move slots.
+	WithoutSample bool
 }
 
-// A Change is a [result.Change] with the patch that applies it.
-type Change struct {
-	result.Change
-	Set patch.Patch
-}
-
-// Plan returns the steps of a transition, or nil if there are none. It returns [scenario.Errors] if either end is
-// invalid, and otherwise the errors of [lab.Lab.Run]. If only the sample of a resharding is too large, it is left out.
-func Plan(ctx context.Context, l *lab.Lab, r Request) (*result.Transition, error) {
-	p := &planner{Request: r, lab: l, withData: map[string]*state{}}
+// Describe returns the transition that r asks about. It returns [scenario.Errors] if either end is invalid, and
+// otherwise the errors of [lab.Lab.Run]. If only the runs of a resharding are too large, they are left out.
+func Describe(ctx context.Context, l *lab.Lab, r Request) (*result.Transition, error) {
+	p := &planner{Request: r, lab: l}
 	var err error
 	if p.today, err = p.end(r.Today); err != nil {
 		return nil, err
@@ -57,60 +42,36 @@ func Plan(ctx context.Context, l *lab.Lab, r Request) (*result.Transition, error
 	if p.target, err = p.end(r.Target); err != nil {
 		return nil, err
 	}
-	pending, err := p.steps()
-	if err != nil || pending == nil {
-		return nil, err
-	}
-	now, err := p.measure(ctx, nil)
-	if err != nil {
-		return nil, err
-	}
-	last, err := p.measure(ctx, pending)
-	if err != nil {
-		return nil, err
-	}
-	p.allowed = map[result.NodeResource]float64{}
-	for _, resource := range result.NodeResources {
-		p.allowed[resource] = max(cmp.Or(r.Limits[resource], lab.Saturated), now.use[resource], last.use[resource])
-	}
-	p.allowedInContainer = max(1, now.containerUse(), last.containerUse())
-	out := &result.Transition{Provider: p.today.Settings().Provider(), Start: now.describe()}
-	for len(pending) > 0 {
-		i, next, err := p.choose(ctx, now, pending)
-		if err != nil {
+	out := &result.Transition{Instructions: p.target.Settings().Instructions(p.differences())}
+	switch {
+	case !p.needsNewCluster(out.Settings) && p.changesSlots():
+		if err := p.describeSlots(ctx, out); err != nil {
 			return nil, err
 		}
-		described := p.describe(pending[i], next)
-		if err := p.describeSlots(ctx, &described, now); err != nil {
-			return nil, err
-		}
-		out.Steps = append(out.Steps, described)
-		now, pending = next, slices.Delete(pending, i, i+1)
+	case p.changesSlots() && p.target.hasCustomSlots():
+		out.SlotRanges = scenario.SlotLists(p.target.owners, p.target.cluster().Primaries)
 	}
+	out.Disruptions = p.disruptions(out)
 	return out, nil
 }
 
-// A planner holds the state of one call to [Plan].
+// A planner holds the state of one call to [Describe].
 type planner struct {
 	Request
 	lab           *lab.Lab
 	today, target *end
-	layout        *layout                         // nil unless slots move between running nodes
-	allowed       map[result.NodeResource]float64 // the most that a state may use
-	withData      map[string]*state               // by a hash of what decides the contents of the slots
-
-	allowedInContainer float64 // the highest [state.containerUse] that a state may have
 }
 
 // An end is today's cluster or the target.
 type end struct {
 	lab.Trial
-	owners *slots.Table // nil if the cluster has no slots
+	variant scenario.Variant
+	owners  *slots.Table // nil if the cluster has no slots
 }
 
 func (p *planner) end(v scenario.Variant) (*end, error) {
 	t, err := lab.NewTrial(p.Scenario, v)
-	e := &end{Trial: t}
+	e := &end{Trial: t, variant: v}
 	if err == nil && e.cluster().HasSlots() {
 		e.owners, err = p.lab.Owners(t)
 	}
@@ -123,80 +84,85 @@ func (e *end) hasCustomSlots() bool {
 	return e.owners != nil && *e.owners != *slots.Even(e.cluster().Primaries)
 }
 
-// choose returns the index of the step to take next, and the state after it. That is the first step after which the
-// load fits or, if there is none, the one that exceeds the limits least.
-func (p *planner) choose(ctx context.Context, now *state, pending []*step) (best int, after *state, err error) {
-	var invalid error
-	for i, candidate := range pending {
-		if slices.ContainsFunc(pending[:i], candidate.needs) {
-			continue
-		}
-		next, err := p.after(ctx, now, candidate)
-		if errors.As(err, new(scenario.Errors)) { // It depends on another step, as a command does on a version.
-			invalid = err
-			continue
-		} else if err != nil {
-			return 0, nil, err
-		}
-		if after == nil || p.excess(next) < p.excess(after) {
-			best, after = i, next
-		}
-		if p.exceeded(next) == "" {
-			return i, next, nil
-		}
-	}
-	if after == nil {
-		return 0, nil, invalid
-	}
-	return best, after, nil
+func (e *end) fewestReplicas() int {
+	r := e.cluster().Replicas
+	return slices.Min(append([]int{r.Max()}, r...))
 }
 
-// excess returns the highest use of any resource in s, as a multiple of what is allowed.
-func (p *planner) excess(s *state) (most float64) {
-	for _, resource := range result.NodeResources {
-		most = max(most, s.use[resource]/p.allowed[resource])
-	}
-	return max(most, s.containerUse()/p.allowedInContainer)
+// changesSlots reports whether the target has slots, and places them differently from today's cluster.
+func (p *planner) changesSlots() bool {
+	return p.target.owners != nil && (p.today.owners == nil || *p.today.owners != *p.target.owners)
 }
 
-// exceeded returns a resource of which s uses more than is allowed, or "" if there is none.
-func (p *planner) exceeded(s *state) result.NodeResource {
-	for _, resource := range result.NodeResources {
-		noise := 1.05 // of a short run
-		if resource == result.MemoryResource {
-			noise = 1.01
-		}
-		if allowed := p.allowed[resource]; s.use[resource] > min(noise*allowed, max(1, allowed)) {
-			return resource
+// ofTheRun lists the settings that describe a run, and not its cluster.
+var ofTheRun = []patch.Path{"load", "hold_peak", "duration", "warmup", "event", "cluster.gossip"}
+
+// differences returns the patch that turns today's cluster into the target.
+func (p *planner) differences() patch.Patch {
+	today, all := p.today.Written().Stated(p.today.Name), p.target.Written().Stated(p.target.Name)
+	for _, c := range today {
+		if !all.Touches(c.Path) {
+			all = all.Set(c.Path, patch.Default)
 		}
 	}
-	if s.containerUse() > p.allowedInContainer {
-		return result.MemoryResource
-	}
-	return ""
+	stated := today.Strings()
+	return slices.DeleteFunc(all, func(c patch.Change) bool {
+		isOfRun := slices.ContainsFunc(ofTheRun, func(table patch.Path) bool { return table.Contains(c.Path) })
+		return isOfRun || p.Given.Touches(c.Path) || slices.Contains(stated, c.String())
+	})
 }
 
-// describe converts a step that leads to the given state.
-func (p *planner) describe(s *step, after *state) result.TransitionStep {
-	target := p.target.Settings()
-	permission := p.permission(s)
-	out := result.TransitionStep{
-		Kind:          s.kind,
-		Changes:       s.changes,
-		Settings:      s.set,
-		After:         after.describe(),
-		Exceeds:       p.exceeded(after),
-		Procedure:     permission.Procedure,
-		URL:           permission.Source.URL,
-		NeedsDowntime: permission.Access == catalog.WithDowntime,
-		IsRefused:     permission.Access == catalog.Never,
+// needsNewCluster reports whether the changes take a copy of the data. Only Sentinels can be added to running servers,
+// unless a provider has a procedure for more.
+func (p *planner) needsNewCluster(changes patch.Patch) bool {
+	today, kind := p.today.Settings(), p.target.cluster().Kind
+	if kind != today.Cluster.Kind && kind != scenario.KindSentinel &&
+		(today.PermissionFor(patch.Set("cluster.kind", kind)).Procedure == "" || today.Cluster.Primaries > 1) {
+		return true
 	}
-	if s.kind != result.MachineStep || target.Provider() == "" { // A provider's memory limit comes with the node type.
-		out.Directives = target.Directives(s.set)
+	// The tables decide about the slots, since a rule that stays can still place them anew.
+	changes = slices.DeleteFunc(slices.Clone(changes), func(c patch.Change) bool {
+		return slices.Contains(slotSettings, c.Path)
+	})
+	if p.changesSlots() && p.target.hasCustomSlots() {
+		changes = changes.Merge(scenario.SetSlots(p.target.owners, p.target.cluster().Primaries))
 	}
-	out.Options, out.Lacking = target.LibraryOptions(s.set, nil)
-	if out.Options != nil || out.Lacking != nil {
-		out.Library = target.LibraryName()
+	return slices.ContainsFunc(changes, func(c patch.Change) bool {
+		return today.PermissionFor(patch.Patch{c}).Access == catalog.WithDowntime
+	})
+}
+
+// slotSettings lists the settings that place the slots.
+var slotSettings = []patch.Path{"cluster.slots", "cluster.balance", "cluster.isolate"}
+
+// disruptions returns those of t, which has its settings and its resharding. One that replaces the servers covers their
+// restart or relocation.
+func (p *planner) disruptions(t *result.Transition) (all []result.Disruption) {
+	add := func(applies bool, d result.Disruption) {
+		if applies {
+			all = append(all, d)
+		}
 	}
-	return out
+	changes := func(matches func(patch.Path) bool) bool {
+		return slices.ContainsFunc(t.Settings, func(c patch.Change) bool { return matches(c.Path) })
+	}
+	takes := func(means ...result.Means) bool {
+		return changes(func(path patch.Path) bool { return slices.Contains(means, scenario.Takes(path)) })
+	}
+	from, to := p.today.cluster(), p.target.cluster()
+	isNew := p.needsNewCluster(t.Settings)
+	keepsNodes := !isNew && !changes(scenario.IsServerHardware)
+	keepsEndpoint := from.Kind == to.Kind || to.Kind == scenario.KindSentinel && p.today.Settings().Provider() != ""
+
+	add(isNew, result.Downtime)
+	add(takes(result.TakesApplication, result.TakesWorkers), result.ApplicationChange)
+	add(to.Replicas.Max() < from.Replicas.Max() || p.target.fewestReplicas() < p.today.fewestReplicas(),
+		result.LessRedundancy)
+	add(!isNew && !keepsNodes, result.NodeReplacement)
+	add(keepsNodes && (t.Settings.Touches("cluster.zones") || t.Settings.Touches("cluster.placement")),
+		result.NodeRelocation)
+	add(keepsNodes && changes(p.today.Settings().NeedsRestart), result.RollingRestart)
+	add(t.Resharding != nil, result.OnlineResharding)
+	add(takes(result.TakesClient) || !keepsEndpoint, result.ClientChange)
+	return all
 }
