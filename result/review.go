@@ -150,14 +150,12 @@ type Demand struct {
 
 // A Forecast says how demand develops.
 type Forecast struct {
-	Start      Demand  `json:"start"`                // the demand that lasts, before it grows
-	LoadGrowth float64 `json:"load_growth,omitzero"` // per month, such as 0.05
-	DataGrowth float64 `json:"data_growth,omitzero"` // likewise
-	// FasterGrowth is the rate with which each plan's lifetime is estimated again: that of the load, if that grows.
-	FasterGrowth float64 `json:"faster_growth,omitzero"`
-	Months       int     `json:"months"`                   // before any sale; 0 if there is only a sale
-	Sale         Demand  `json:"sale,omitzero"`            // at the peak of a sale, before any growth
-	SaleHours    float64 `json:"sale_peak_hours,omitzero"` // the length of that peak; 0 if there is no sale
+	Start      Demand  `json:"start"`                    // the demand that lasts, before it grows
+	LoadGrowth float64 `json:"load_growth,omitzero"`     // per month, such as 0.05
+	DataGrowth float64 `json:"data_growth,omitzero"`     // likewise
+	Months     int     `json:"months"`                   // before any sale; 0 if there is only a sale
+	Sale       Demand  `json:"sale,omitzero"`            // at the peak of a sale, before any growth
+	SaleHours  float64 `json:"sale_peak_hours,omitzero"` // the length of that peak; 0 if there is no sale
 }
 
 // Grows reports whether demand rises from month to month.
@@ -230,7 +228,7 @@ func (c *Cell) IsServing() bool {
 }
 
 // A Deadline is the point at which a cluster first misses, as demand rises. Without growth, demand is taken to rise in
-// steps of about 10%, from today's to the highest of the review and beyond.
+// steps of about 10%, from today's to the highest of the review, and in smaller ones beyond.
 type Deadline struct {
 	Month int    `json:"month,omitzero"` // with growth; 0 if the cluster misses today
 	Holds Demand `json:"holds,omitzero"` // the demand one step earlier; zero if it misses at the first
@@ -273,8 +271,8 @@ type Plan struct {
 	// LastMonth is the cost of a whole month with its last design, under the demand with which the review ends.
 	LastMonth float64 `json:"last_month"`
 
-	// Limit says when it first misses a limit on load, and FasterLimit does so for [Forecast.FasterGrowth]. Either is
-	// nil if that is not known.
+	// Limit says when it first misses a limit on load, and FasterLimit does so if growth is a third faster.
+	// Either is nil if that is not known.
 	Limit       *Deadline    `json:"limit,omitempty"`
 	FasterLimit *Deadline    `json:"limit_at_faster_growth,omitempty"`
 	Trend       []TrendPoint `json:"trend,omitempty"` // only with growth

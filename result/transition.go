@@ -22,7 +22,7 @@ const (
 	ApplicationChange Disruption = "application"
 	LessRedundancy    Disruption = "less-redundancy" // some shard has fewer replicas
 	NodeReplacement   Disruption = "replacement"     // of every node
-	NodeRelocation    Disruption = "relocation"      // of some nodes, to other zones
+	NodeRelocation    Disruption = "relocation"      // of some nodes, to other zones or machines
 	RollingRestart    Disruption = "restart"
 	OnlineResharding  Disruption = "resharding"
 	ClientChange      Disruption = "clients" // their library or its options

@@ -21,7 +21,7 @@ func (v *review) fixSection() []doc.Block {
 	intro := doc.Paragraph("", joinSentences(ifSet("The catch: %s.", strings.Join(f.Caveats.Catches(), "; ")),
 		ifSet("The price: %s.", strings.Join(f.Caveats.Of(result.SideEffect), "; "))))
 	heading := doc.Block{Heading: "Appendix: the change to the clients"}
-	code := v.snippets("every option", f.Instructions)
+	code := v.snippets("today's clients", f.Instructions)
 	if code == nil {
 		heading.Code = strings.Join(f.Settings.Strings(), "\n")
 	}

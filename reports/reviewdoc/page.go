@@ -178,9 +178,6 @@ func (v *review) ceiling() doc.Block {
 // risks says which failures today's cluster does not survive.
 func (v *review) risks() doc.Block {
 	var all []string
-	if f := v.unchanged().Stages[0].Failure; f != nil && !f.SLO.IsMet() {
-		all = append(all, v.explainFailure(f))
-	}
 	if f := v.Fix; f != nil {
 		harm := describeRun(f.Without)
 		if failure := f.Without.Failure; f.Without.SLO.Verdict != result.Fail {
@@ -189,6 +186,13 @@ func (v *review) risks() doc.Block {
 		}
 		all = append(all, "With the current settings of our "+f.Library+" clients, "+harm+".",
 			"The options assume the change to the clients in the appendix.")
+	}
+	if f := v.unchanged().Stages[0].Failure; f != nil && !f.SLO.IsMet() {
+		risk := v.explainFailure(f)
+		if v.Fix != nil {
+			risk = "Even with that, " + text.Uncapitalize(risk)
+		}
+		all = append(all, risk)
 	}
 	return paragraph("A risk today", all...)
 }
@@ -229,8 +233,12 @@ func (v *review) reasons(p *result.Plan) (all []string) {
 	case result.UntestedFlaw:
 		all = append(all, "It has not had all of its tests.")
 	}
-	for _, s := range p.Stages {
-		if s.Failure != nil && !s.Failure.SLO.IsMet() && s.Failure.SLO.Verdict == p.Verdict {
+	for i, s := range p.Stages {
+		switch {
+		case s.Failure == nil || s.Failure.SLO.IsMet() || s.Failure.SLO.Verdict != p.Verdict:
+		case i == 0 && len(p.Stages) > 1 && len(s.Changes) == 0 && size(&s.Design) == size(&v.Today.Design):
+			all = append(all, "Until its first change, it has today's risk.")
+		default:
 			return append(all, v.explainFailure(s.Failure))
 		}
 	}
@@ -252,7 +260,7 @@ func (v *review) notes(p *result.Plan) []string {
 		p.UnsafeShards,
 	))
 	for _, s := range p.Stages {
-		add(s.HasMissedOnce, fmt.Sprintf("One of %d runs of a failure did not recover in time.", result.FailureSeeds))
+		add(s.HasMissedOnce, fmt.Sprintf("One of %d runs of a failure missed a limit or came close.", result.FailureSeeds))
 		if c := s.ReshardingRun(); c != nil && c.SLO.Verdict == result.Fail {
 			add(true, "While the slots move, "+describeRun(c)+".")
 		}

@@ -30,7 +30,7 @@ func Document(r *result.Review, withDetails bool) *doc.Document {
 		headline.Tone = doc.Good
 	}
 	d.Add(headline, doc.Paragraph("", v.question()), doc.Block{Table: v.todayTable()}, v.ceiling(), v.risks())
-	d.Add(doc.Block{Table: v.optionsTable()}, doc.Block{Items: v.remarks()})
+	d.Add(doc.Block{Table: v.optionsTable()}, doc.Block{Table: v.figuresTable()}, doc.Block{Items: v.remarks()})
 	d.Add(
 		doc.Block{Lines: reports.PlanDoubts(v.Plans)},
 		doc.Paragraph("", v.basis()),

@@ -20,7 +20,7 @@ const (
 	noValue = "–"
 )
 
-// A figure is a quantity that both tables show.
+// A figure is a quantity by which clusters are compared.
 type figure struct {
 	name, limit string
 	in          func(*result.Cell) string // returns "" if the value means nothing
@@ -57,7 +57,7 @@ func (v *review) todayTable() text.Table {
 	}}
 	for _, f := range v.figures() {
 		today, later := f.in(v.Today), ""
-		if v.atPeak() != "" {
+		if v.atPeak() != "" && (!v.Forecast.Grows() || v.Forecast.SaleHours > 0) {
 			later = cmp.Or(f.in(v.unchanged().Peak().Cell), noValue)
 		}
 		name := text.Capitalize(f.name)
@@ -86,30 +86,39 @@ func (v *review) optionsTable() text.Table {
 		cost = "Machines"
 	}
 	if v.Forecast.Grows() {
-		lifetime += " (at " + text.Share.Short(v.Forecast.FasterGrowth) + " growth)"
+		lifetime += " (if growth is a third faster)"
 	}
-	var names []string
-	for _, f := range v.figures() {
-		names = append(names, f.name)
-	}
-	t := text.Table{Headers: []string{
-		"", "Option", cost, "Disruption", text.Capitalize(strings.Join(names, ", ")) + v.atPeak(), lifetime, "Ceiling",
-	}}
+	t := text.Table{Headers: []string{"", "Option", cost, "Disruption", lifetime, "Ceiling"}}
 	for _, i := range v.options() {
 		p := &v.Plans[i]
-		var values []string
-		for _, f := range v.figures() {
-			values = append(values, cmp.Or(f.in(p.Peak().Cell), noValue))
-		}
 		label, name := reports.Mark(p.Verdict, p.Doubts()), reports.PlanLabel(i)
 		if i > 0 {
 			label, name = label+"\u00a0"+name, text.Capitalize(v.name(p))
+		} else if v.Fix != nil {
+			name = "Only the change to the clients"
 		}
 		if p.Kinds[0] != result.StrategyPlan || len(p.Strategies) > 1 {
 			name += ifSet(" (as in %s)", text.List(p.Strategies))
 		}
-		t.Add(label, name, v.costCell(p), v.disruptionCell(p),
-			strings.Join(values, ", "), v.lifetimeCell(p), v.ceilingCell(p))
+		t.Add(label, name, v.costCell(p), v.disruptionCell(p), v.lifetimeCell(p), v.ceilingCell(p))
+	}
+	return t
+}
+
+// figuresTable returns the figures of the options under the highest demand.
+func (v *review) figuresTable() text.Table {
+	t := text.Table{Headers: []string{"Busiest node" + v.atPeak()}}
+	for _, f := range v.figures() {
+		t.Headers = append(t.Headers, text.Capitalize(f.name))
+	}
+	for _, i := range v.options() {
+		row := []string{reports.PlanLabel(i)}
+		for _, f := range v.figures() {
+			row = append(row, cmp.Or(f.in(v.Plans[i].Peak().Cell), noValue))
+		}
+		if i > 0 || v.Forecast.Grows() { // Otherwise the first table has them.
+			t.Add(row...)
+		}
 	}
 	return t
 }
@@ -135,7 +144,7 @@ func (v *review) name(p *result.Plan) string {
 		var actions []string
 		for _, c := range s.Changes {
 			if p.Kinds[0] == result.StrategyPlan { // The appendix has its description.
-				c.Action = "our plan " + c.Name
+				c.Action = "our plan " + c.Name + ifSet(" (%s)", software(&s.Design, before))
 			}
 			actions = append(actions, c.Action)
 		}
@@ -148,13 +157,25 @@ func (v *review) name(p *result.Plan) string {
 		}
 		switch isOtherSize := size(&s.Design) != size(before) && size(&s.Design) != size(&v.Today.Design); {
 		case isOtherSize:
-			all = append(all, ifSet("%s, with ", text.List(actions))+servers+" "+when)
+			all = append(all, ifSet("%s: ", text.List(actions))+servers+" "+when)
 		case actions != nil:
 			all = append(all, text.List(actions)+", "+when)
 		}
 		before = &p.Stages[j].Design
 	}
 	return strings.Join(all, "; then ")
+}
+
+// software names the engine and the cluster mode of d, as far as they differ from those of an earlier design.
+func software(d, before *result.Design) string {
+	var all []string
+	if d.Version != before.Version {
+		all = append(all, "on "+d.Version)
+	}
+	if d.Kind != before.Kind {
+		all = append(all, "in "+d.Kind+" mode")
+	}
+	return strings.Join(all, " ")
 }
 
 // costCell returns what p adds to the cost of no change, in the period of the review and in each month after it.
@@ -182,7 +203,7 @@ var disruptionPhrases = map[result.Disruption]string{
 	result.ApplicationChange: "a change to the application",
 	result.LessRedundancy:    "fewer replicas",
 	result.NodeReplacement:   "replaces every node",
-	result.NodeRelocation:    "moves nodes to other zones",
+	result.NodeRelocation:    "moves some nodes",
 	result.RollingRestart:    "every node restarts, and every primary fails over",
 	result.OnlineResharding:  "online resharding",
 	result.ClientChange:      "new client settings",
@@ -200,18 +221,20 @@ func (v *review) disruptionCell(p *result.Plan) string {
 			}
 		}
 	}
-	var catches []string
+	var caveats result.Caveats
 	for _, c := range p.Changes() {
-		for _, caveat := range c.Caveats {
-			catches = append(catches, caveat.Text)
-		}
+		caveats = caveats.With(c.Caveats...)
 	}
+	catches := slices.Concat(caveats.Catches(), caveats.Of(result.SideEffect))
 	// The trade-offs would say the same as the caveats, in other words.
 	catch := cmp.Or(strings.Join(catches, "; "), reports.ListTradeOffs(p.TradeOffs))
 	if i := slices.Index(kinds, result.ApplicationChange); i >= 0 {
 		all[i] += ifSet(" (%s)", catch)
 	} else if catch != "" {
 		all = append(all, catch)
+	}
+	if p == v.unchanged() && v.Fix != nil {
+		return disruptionPhrases[result.ClientChange]
 	}
 	if v.gaps().Label != "" && kinds == nil && p != v.unchanged() {
 		return "not known"
@@ -361,9 +384,9 @@ func (o objective) valueIn(c *result.Cell) string {
 	switch {
 	case c.RejectsWrites:
 		return ""
-	case !c.IsServing() && o.Quantity.IsLatency():
+	case run.Strategy.Overloaded && o.Quantity.IsLatency():
 		return "overloaded" + cross
-	case !c.IsServing():
+	case run.Strategy.Overloaded:
 		return ""
 	}
 	var worst *result.Threshold

@@ -57,7 +57,7 @@ func (r *reviewer) varyAssumptions(ctx context.Context) error {
 }
 
 // vary measures the plan's tightest stages at the unfavorable end of a, and stops at the first that does not pass.
-// It records the last result in a.
+// It records that in a, or else the peak.
 func (r *reviewer) vary(ctx context.Context, p *plan, a *assumption) error {
 	for _, s := range r.tightestStages(p) {
 		d, demand := s.design, s.Demand
@@ -74,7 +74,9 @@ func (r *reviewer) vary(ctx context.Context, p *plan, a *assumption) error {
 		if err != nil || c.checks == nil {
 			return err
 		}
-		a.cell, a.phase = c, s.last
+		if a.cell == nil || !c.checks.Passed() {
+			a.cell, a.phase = c, s.last
+		}
 		if c.hasMissed() {
 			a.needed, err = r.resize(ctx, c.duty)
 		}
@@ -130,9 +132,7 @@ func (r *reviewer) omissions(s duty) (all []assumption) {
 	}
 	add(!s.canSimulateFailover() || !r.today.canSimulateFailover(), "Failures",
 		s.settings.Provider()+" fails a single shard over by its own means, which we cannot simulate")
-	addsThreads := func(c *option) bool {
-		return cmp.Or(c.peak().threads, c.peak().settings.Node.IOThreads) > r.settings.Node.IOThreads
-	}
+	addsThreads := func(c *option) bool { return c.peak().threadCount() > r.today.threadCount() }
 	add(slices.ContainsFunc(r.options, addsThreads), "I/O threads",
 		"their gain is modeled, and has not been measured on real servers")
 	add(lab.EventsOff(r.settings) != nil, "The scenario's events", "turned off")

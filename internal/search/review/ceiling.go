@@ -9,6 +9,8 @@ import (
 	"hotslot/internal/patch"
 	"hotslot/internal/run/experiment"
 	"hotslot/internal/run/lab"
+	"hotslot/internal/run/ranking"
+	"hotslot/internal/scenario"
 	"hotslot/internal/search/advice"
 	"hotslot/internal/search/capacity"
 	"hotslot/result"
@@ -56,27 +58,30 @@ func (r *reviewer) ceilingOf(d design) (earliest *ceiling) {
 	return earliest
 }
 
-// cellWithCulprit returns the first cell in which one slot stands out in the use of a resource, among those whose nodes
-// get the same requests as those of d, and if possible are as large. A run of d itself need not show that slot, if
-// another shard is busier.
-func (r *reviewer) cellWithCulprit(d design, resource result.NodeResource) (found *cell) {
-	traffic := func(d design) string {
-		return experiment.Hash(d.settings.Workloads, d.settings.Client, cmp.Or(d.threads, d.settings.Node.IOThreads))
-	}
-	for _, c := range r.cells {
+// cellWithCulprit returns the cell that is most like d among those with the same requests, in which one slot stands out
+// in the use of a resource. A run of d itself need not show that slot, if another shard is busier.
+func (r *reviewer) cellWithCulprit(d design, resource result.NodeResource) *cell {
+	traffic := func(s *scenario.Settings) string { return experiment.Hash(s.Workloads, s.Client.Cache) }
+	all := slices.DeleteFunc(slices.Clone(r.cells), func(c *cell) bool {
 		if !c.isPlain() {
-			continue
+			return true
 		}
 		culprit := c.checks[0].Strategy.Culprit(resource)
-		if culprit == nil || culprit.Subject.Kind == result.CommandRef || traffic(c.design) != traffic(d) {
-			continue
-		}
-		if r.node(c.approach, c.machine).size == r.node(d.approach, d.machine).size {
-			return c
-		}
-		found = cmp.Or(found, c)
+		return culprit == nil || culprit.Subject.Kind == result.CommandRef || traffic(c.settings) != traffic(d.settings)
+	})
+	if len(all) == 0 {
+		return nil
 	}
-	return found
+	hasSameNodes := func(c *cell) bool {
+		return r.node(c.approach, c.machine).size == r.node(d.approach, d.machine).size &&
+			c.threadCount() == d.threadCount() && c.settings.ReadsFromReplicas() == d.settings.ReadsFromReplicas()
+	}
+	return slices.MinFunc(all, func(a, b *cell) int {
+		if resource == result.MemoryResource { // Not all data grows, so the latest is the best guide.
+			return cmp.Compare(b.Data, a.Data)
+		}
+		return ranking.TrueFirst(hasSameNodes(a), hasSameNodes(b))
+	})
 }
 
 // isNear reports whether c, which may be nil, bears on the review: it comes before the highest demand has doubled.

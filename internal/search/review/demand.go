@@ -22,7 +22,6 @@ func (r *reviewer) newForecast() result.Forecast {
 	if canGrowData(r.scenario) {
 		f.DataGrowth = *cmp.Or(r.DataGrowth, &r.Growth)
 	}
-	f.FasterGrowth = faster(cmp.Or(f.LoadGrowth, f.DataGrowth))
 	b := &r.settings.Billing
 	if b.SurgeHours > 0 && (asked.Load > b.UsualLoad || asked.Data > 1) {
 		f.Start, f.SaleHours = result.Demand{Load: b.UsualLoad, Data: 1}, b.SurgeHours

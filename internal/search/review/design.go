@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"math"
 	"slices"
+	"time"
 
 	"hotslot/internal/patch"
 	"hotslot/internal/run/lab"
@@ -190,6 +191,9 @@ func (d design) replicaCount() int {
 	return cmp.Or(d.replicas, max(written, fewestReplicas(d.settings)))
 }
 
+// threadCount returns the I/O threads of each node.
+func (d design) threadCount() int { return cmp.Or(d.threads, d.settings.Node.IOThreads) }
+
 // zones returns the number of zones of d.
 func (d design) zones() int {
 	if d.isAsWritten {
@@ -332,6 +336,15 @@ func (r *reviewer) asCluster(a *approach) *approach {
 	if _, isStated := a.scenario.Written(a.strategy, path); path != "" && isStated {
 		changes = append(changes, change{Set: patch.Set("cluster.node_timeout", timeout)})
 	}
-	cluster, _ := r.with(a, changes...) // If that is invalid, there is no such approach.
-	return cluster
+	cluster, err := r.with(a, changes...)
+	if err != nil {
+		return nil
+	}
+	// The clients are set up anew, and so get the periodic refresh without which some never follow a failover.
+	const refresh patch.Path = "client.refresh_interval"
+	if option, _ := cluster.settings.LibraryOption(refresh); option == "" || cluster.settings.NeedsOwnCode(refresh) {
+		return cluster
+	}
+	refreshed, _ := r.with(cluster, change{Set: patch.Set(refresh, 5*time.Second)})
+	return cmp.Or(refreshed, cluster)
 }

@@ -189,7 +189,7 @@ func (r *reviewer) testToday(ctx context.Context) error {
 			return err
 		}
 	}
-	if c := r.atLightLoad[d.design]; c != nil && isMiss(c) && !lacksQuorum(c) {
+	if c := r.atLightLoad[d.design]; c != nil && isMiss(c) && !lacksQuorum(c) && !needsIdealClient(d.settings) {
 		if err := r.findFix(ctx, d, c); err != nil {
 			return err
 		}

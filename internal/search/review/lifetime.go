@@ -18,7 +18,7 @@ type course struct {
 }
 
 // courseOf returns the course of f. With growth, a step is a month. Otherwise it is about 10% on the way from today's
-// demand to the highest or, if that is no higher, 10% more of both load and data.
+// demand to the highest, and 2% beyond it, where steps take no runs. If demand does not rise, both load and data do.
 func (r *reviewer) courseOf(f result.Forecast) course {
 	const horizon = 36 // months; growth is rarely known for longer
 	if f.Grows() {
@@ -30,7 +30,7 @@ func (r *reviewer) courseOf(f result.Forecast) course {
 		}
 		return course{at, f.Months, max(horizon, f.Months)}
 	}
-	const rise, further = 1.1, 24 // steps; they multiply demand by ten
+	const rise, fineRise, further = 1.1, 1.02, 117 // The further steps multiply demand by ten.
 	peak, end := peakOf(r.phases), 0
 	for x := 1.0; x < max(peak.Load, peak.Data); x *= rise {
 		end++
@@ -38,8 +38,11 @@ func (r *reviewer) courseOf(f result.Forecast) course {
 	// Straight lines keep the steps the same on every processor, which powers with a fraction would not.
 	at := func(step int) result.Demand {
 		factor := 1.0
-		for range step {
-			factor *= rise
+		for range min(step, end) {
+			factor = min(factor*rise, max(peak.Load, peak.Data))
+		}
+		for range step - end {
+			factor *= fineRise
 		}
 		if end == 0 {
 			return result.Demand{Load: lab.RoundLoad(peak.Load * factor), Data: lab.RoundLoad(peak.Data * factor)}
@@ -179,7 +182,7 @@ func (r *reviewer) measureDeadline(ctx context.Context, d design, first, last in
 	return found, nil
 }
 
-// withFasterGrowth returns an estimate of the given deadline at [result.Forecast.FasterGrowth], or nil without growth.
+// withFasterGrowth returns an estimate of the given deadline if growth is a third faster, or nil without growth.
 func (r *reviewer) withFasterGrowth(limit *deadline) (*deadline, course) {
 	f := r.forecast
 	f.LoadGrowth, f.DataGrowth = faster(f.LoadGrowth), faster(f.DataGrowth)

@@ -113,7 +113,7 @@ func (r *reviewer) node(a *approach, m machine) *node {
 	}
 	a.nodes[m] = nil
 	loaded, err := r.load(a.strategy, a.set.Merge(m.overrides(a.scenario)))
-	if err != nil || a.overrules(m.overrides(a.scenario)) {
+	if err != nil {
 		return nil
 	}
 	s := &loaded.Strategies[0].Settings

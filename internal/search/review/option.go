@@ -120,8 +120,8 @@ func (r *reviewer) settleAmong(ctx context.Context, c *option, families ...famil
 	if len(families) == 0 {
 		return nil
 	}
-	// Predictions need a cell to start from.
-	if _, err := r.measure(ctx, r.withFix(families[0].asWritten()), now, capacity.Estimated); err != nil {
+	// Predictions need a cell to start from. In cluster mode, it is also the first that can show a hot hash tag.
+	if _, err := r.measure(ctx, r.withFix(families[0].asWritten()), now, capacity.Normal); err != nil {
 		return err
 	}
 	return r.settle(ctx, c, func() *plan { return r.best(families) })
@@ -230,7 +230,7 @@ func (r *reviewer) unsafeShards(c *option) int {
 	s := c.peak()
 	d := r.design(s.family, s.shards-1)
 	isSkipped := d.shards > quorum && !slices.Contains(d.shardCounts(d.shards), d.shards)
-	if c.isGiven || !isSkipped || !r.mayServe(d, s.Demand) {
+	if c.isGiven || !isSkipped || !r.mayServe(d, s.Demand) || imbalance*r.pressure(r.predict(d, s.Demand)) > 1 {
 		return 0
 	}
 	return d.shards

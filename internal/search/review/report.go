@@ -51,7 +51,7 @@ func (r *reviewer) transition(ctx context.Context, from, to design, at *cell, wi
 		Scenario:      r.scenario,
 		Today:         variant(from),
 		Target:        variant(to),
-		Given:         to.scaled(at.Demand).Merge(r.fixOf(to)),
+		Given:         to.scaled(at.Demand).Merge(r.fixOf(from)).Merge(r.fixOf(to)),
 		Run:           at.checks[0],
 		WithoutSample: !withSample,
 	})
@@ -414,7 +414,7 @@ func (r *reviewer) tradeOffs(a *approach) []result.TradeOff {
 		return nil
 	}
 	ofServers := []result.TradeOffKind{result.Machines, result.Memory, result.MoreHardware, result.IOThreads,
-		result.FewerReplicas}
+		result.FewerReplicas, result.LessHardware, result.OtherVersion}
 	return slices.DeleteFunc(assess(r.cells[i], r.baseline).TradeOffs, func(t result.TradeOff) bool {
 		return slices.Contains(ofServers, t.Kind)
 	})

@@ -264,6 +264,11 @@ var smallCases = []reviewCase{
 			if l := unchanged.Limit; l.Holds.Load < 3 || l.Holds.Load > 3.5 || l.Before == nil {
 				t.Errorf("today's cluster has the limit %+v, want a measured one from 3 to 3.5", l)
 			}
+			// The estimate is the load at which the CPU of the peak would be 70%.
+			p := resized(r)
+			if most := 4 * 0.7 / p.Peak().Cell.Use[result.CPUResource]; math.Abs(p.Limit.Holds.Load/most-1) > 0.03 {
+				t.Errorf("five shards last up to %v times the load, want %.2f", p.Limit.Holds.Load, most)
+			}
 			repeat(t, r)
 		}},
 	{name: "no limit on CPU", options: Options{Load: 4, MaxCPU: 1}, plan: "3+1"},
@@ -340,7 +345,7 @@ var smallCases = []reviewCase{
 	// The tenant's 150 ops/s pass 700 in month 14, on any number of shards.
 	{name: "ceiling after the review", options: Options{Growth: 0.12}, plan: "3+1, 5+1 remove-hash-tag from 8",
 		text: tenant + `
-strategy = { today = {}, own.cluster = { primaries = 5, isolate = ["{acme}"] } }`,
+strategy = { today = {}, own.cluster = { primaries = 3, isolate = ["{acme}"] }, own.client.processes = 12 }`,
 		check: func(t *testing.T, r *result.Review) {
 			for _, p := range []*result.Plan{&r.Plans[0], planNamed(t, r, "own")} {
 				if c := p.Ceiling; c == nil || c.Deadline.Month < 13 || c.Deadline.Month > 15 {
@@ -359,6 +364,7 @@ strategy = { today = {}, own.cluster = { primaries = 5, isolate = ["{acme}"] } }
 		name:  "client that does not follow a failover",
 		set:   []string{"client.library=lettuce"},
 		plan:  "3+1",
+		says:  []string{"| Only the change to the clients | $0 | new client settings |"},
 		check: hasFix,
 	},
 	{
@@ -472,12 +478,18 @@ strategy = { today = {}, slow.client.timeout = "2s" }`,
 		`slo=["lost_writes < 100", "recovery_time < 10s"]`, "workload.app.mix={ get = 0.5, set = 0.5 }",
 	}},
 	// Lettuce follows Sentinel by default, but not a failover in cluster mode.
-	{name: "other clients get no fix", options: Options{Load: 2}, verdict: result.Fail, check: hasNoFix,
+	{name: "cluster mode has a refresh", options: Options{Load: 2}, plan: "3+2 cluster-mode", check: hasNoFix,
 		set: []string{
 			"cluster={ kind = 'sentinel', primaries = 1, replicas = 2, down_after = '1s' }", "client.library=lettuce",
 			`slo=["recovery_time < 20s"]`,
 		},
-		says: []string{"downtime", "does not recover within 20 s"}},
+		says: []string{"downtime", "enablePeriodicRefresh"}},
+	{name: "hash tag behind Sentinel", options: Options{Load: 2}, plan: "3+1 cluster-mode remove-hash-tag", set: []string{
+		"cluster={ kind = 'sentinel', primaries = 1, down_after = '1s' }", `workload.app.keys="{acme}:%d"`,
+	}},
+	{name: "upgrade outlasts a sale", options: Options{Load: 4}, set: []string{sale}, plan: "5+1 up, 5+1 from 2",
+		text: `strategy = { today = {}, up.cluster = { primaries = 5, version = "valkey-8.0" } }`,
+		says: []string{"(on valkey-8.0)", "then $400 a month"}},
 	{name: "omitted shards count as stated", options: Options{Load: 4, Strategy: "five"}, plan: "5+1",
 		text:  `strategy = { three = {}, five.cluster.primaries = 5 }`,
 		check: hasStrategy("three", "3+1 three", result.Fail)},

@@ -126,7 +126,8 @@ func (r *reviewer) asWritten(d design, month int) *plan {
 	if month == 0 && r.forecast.SaleHours == 0 && r.isCheaper(r.planOf(designs), unchanged) {
 		start = 0
 	}
-	goesBack := month == 0 && r.phases[start].IsSale && r.price(d) > r.price(r.today) && !r.mustRebuild
+	goesBack := month == 0 && r.phases[start].IsSale && r.price(d) > r.price(r.today) && !r.mustRebuild &&
+		r.canUndo(d)
 	for i, phase := range r.phases {
 		if i < start || i > start && goesBack && r.mayServe(r.today, phase.Demand) {
 			designs[i] = r.today
@@ -136,4 +137,12 @@ func (r *reviewer) asWritten(d design, month int) *plan {
 		return nil
 	}
 	return r.planOf(designs)
+}
+
+// canUndo reports whether a team would go back from d to today's cluster after a sale. It would not undo a change of
+// the engine, of the cluster mode or of the application.
+func (r *reviewer) canUndo(d design) bool {
+	own, today := &d.settings.Cluster, &r.settings.Cluster
+	changesCode := func(c patch.Change) bool { return scenario.Takes(c.Path) == result.TakesApplication }
+	return own.Version == today.Version && own.Kind == today.Kind && !slices.ContainsFunc(d.stated, changesCode)
 }

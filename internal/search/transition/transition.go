@@ -116,7 +116,8 @@ func (p *planner) differences() patch.Patch {
 // unless a provider has a procedure for more.
 func (p *planner) needsNewCluster(changes patch.Patch) bool {
 	today, kind := p.today.Settings(), p.target.cluster().Kind
-	if kind != today.Cluster.Kind && kind != scenario.KindSentinel &&
+	addsSentinels := today.Cluster.Kind == scenario.KindStandalone && kind == scenario.KindSentinel
+	if kind != today.Cluster.Kind && !addsSentinels &&
 		(today.PermissionFor(patch.Set("cluster.kind", kind)).Procedure == "" || today.Cluster.Primaries > 1) {
 		return true
 	}
@@ -152,6 +153,8 @@ func (p *planner) disruptions(t *result.Transition) (all []result.Disruption) {
 	from, to := p.today.cluster(), p.target.cluster()
 	isNew := p.needsNewCluster(t.Settings)
 	keepsNodes := !isNew && !changes(scenario.IsServerHardware)
+	movesNodes := t.Settings.Touches("cluster.zones") || t.Settings.Touches("cluster.placement") ||
+		from.Machines != to.Machines && from.Primaries == to.Primaries
 	keepsEndpoint := from.Kind == to.Kind || to.Kind == scenario.KindSentinel && p.today.Settings().Provider() != ""
 
 	add(isNew, result.Downtime)
@@ -159,8 +162,7 @@ func (p *planner) disruptions(t *result.Transition) (all []result.Disruption) {
 	add(to.Replicas.Max() < from.Replicas.Max() || p.target.fewestReplicas() < p.today.fewestReplicas(),
 		result.LessRedundancy)
 	add(!isNew && !keepsNodes, result.NodeReplacement)
-	add(keepsNodes && (t.Settings.Touches("cluster.zones") || t.Settings.Touches("cluster.placement")),
-		result.NodeRelocation)
+	add(keepsNodes && movesNodes, result.NodeRelocation)
 	add(keepsNodes && changes(p.today.Settings().NeedsRestart), result.RollingRestart)
 	add(t.Resharding != nil, result.OnlineResharding)
 	add(takes(result.TakesClient) || !keepsEndpoint, result.ClientChange)

@@ -104,6 +104,8 @@ func TestDisruptions(t *testing.T) {
 		{shop, "cluster.kind=sentinel cluster.primaries=1", "cluster.kind=cluster cluster.primaries=3", "resharding clients"},
 		{selfHosted, "cluster.kind=sentinel cluster.primaries=1", "cluster.kind=cluster cluster.primaries=3", "downtime clients"},
 		{selfHosted, "", `cluster.primaries=5 cluster.isolate=["app:1"]`, "resharding"},
+		{selfHosted, "", "cluster.kind=sentinel cluster.primaries=1", "downtime clients"},
+		{selfHosted, "", "cluster.machines=3", "relocation"},
 		{selfHosted, "", "node.maxmemory=200MB", ""},
 		{selfHosted, "cluster.version=valkey-8.0", "node.io_threads=2", "restart"},
 		{selfHosted, "cluster.version=valkey-9.1", "node.io_threads=2", ""},
