@@ -145,8 +145,14 @@ func withLikeNodeTypes(d result.Doubt, all result.Doubts) result.Doubt {
 func PlanDoubts(plans []result.Plan) []doc.Line {
 	var all messageGroups
 	for i, p := range plans {
+		doubts := slices.Clone(p.Doubts())
+		for j := range doubts {
+			if d := &doubts[j]; d.Needs.Seeds > 0 { // A review chooses its own seeds.
+				d.Needs, d.Remedy = result.Extent{}, "run failure.toml with more --seeds"
+			}
+		}
 		if p.Verdict != result.Fail {
-			all.addDoubts(PlanLabel(i), p.Doubts())
+			all.addDoubts(PlanLabel(i), doubts)
 		}
 	}
 	return all.lines(doubtLabel)
