@@ -260,7 +260,10 @@ func (v *review) notes(p *result.Plan) []string {
 		p.UnsafeShards,
 	))
 	for _, s := range p.Stages {
-		add(s.HasMissedOnce, fmt.Sprintf("One of %d runs of a failure missed a limit or came close.", result.FailureSeeds))
+		add(
+			s.HasMissedOnce,
+			fmt.Sprintf("One of %d runs of a failure missed a limit or came close.", result.FailureSeeds),
+		)
 		if c := s.ReshardingRun(); c != nil && c.SLO.Verdict == result.Fail {
 			add(true, "While the slots move, "+describeRun(c)+".")
 		}

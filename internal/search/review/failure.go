@@ -110,8 +110,8 @@ func isMiss(c *result.Check) bool {
 	return c.SLO.Verdict == result.Fail || slices.ContainsFunc(c.SLO.Thresholds, isCloseCall)
 }
 
-// ruleOutChance returns c, the outcome of lose for q, unless that is a miss which no other seed repeats. It then returns
-// the slowest of those. Any cluster has a split election now and then, and that must not decide between two.
+// ruleOutChance returns c, the outcome of lose for q, unless that is a miss which no other seed repeats. It then
+// returns the slowest of those. Any cluster has a split election now and then, and that must not decide between two.
 func (r *reviewer) ruleOutChance(d design, c *result.Check, q capacity.Query,
 	lose func(capacity.Query) (*result.Check, error),
 ) (*result.Check, error) {
@@ -247,8 +247,8 @@ func (r *reviewer) testUnderLoad(ctx context.Context, p *plan) error {
 	return nil
 }
 
-// exportFailures returns a scenario with the worst loss of the tightest stages of each option that may pass, at the full
-// rate. Each run is named after its cell. It returns "" if none can be simulated.
+// exportFailures returns a scenario with the worst loss of the tightest stages of each option that may pass, at the
+// full rate. Each run is named after its cell. It returns "" if none can be simulated.
 func (d describer) exportFailures(options []*option) (string, error) {
 	var runs []result.PlainRun
 	for _, c := range options {

@@ -484,9 +484,14 @@ strategy = { today = {}, slow.client.timeout = "2s" }`,
 			`slo=["recovery_time < 20s"]`,
 		},
 		says: []string{"downtime", "enablePeriodicRefresh"}},
-	{name: "hash tag behind Sentinel", options: Options{Load: 2}, plan: "3+1 cluster-mode remove-hash-tag", set: []string{
-		"cluster={ kind = 'sentinel', primaries = 1, down_after = '1s' }", `workload.app.keys="{acme}:%d"`,
-	}},
+	{
+		name:    "hash tag behind Sentinel",
+		options: Options{Load: 2},
+		plan:    "3+1 cluster-mode remove-hash-tag",
+		set: []string{
+			"cluster={ kind = 'sentinel', primaries = 1, down_after = '1s' }", `workload.app.keys="{acme}:%d"`,
+		},
+	},
 	{name: "upgrade outlasts a sale", options: Options{Load: 4}, set: []string{sale}, plan: "5+1 up, 5+1 from 2",
 		text: `strategy = { today = {}, up.cluster = { primaries = 5, version = "valkey-8.0" } }`,
 		says: []string{"(on valkey-8.0)", "then $400 a month"}},

@@ -96,15 +96,16 @@ func run(t *testing.T, text string, set ...string) *result.Strategy {
 func near(got, want, tolerance float64) bool { return math.Abs(got-want) <= tolerance*want }
 
 func TestDisruptions(t *testing.T) {
+	const sentinel = "cluster.kind=sentinel cluster.primaries=1"
 	for _, test := range []struct{ text, today, target, want string }{
 		{shop, "", "cluster.replicas=2", ""},
 		{shop, "", "cluster.primaries=5", "resharding"},
 		{shop, "", "cluster.primaries=5 node.type=cache.r6g.large", "replacement resharding"},
 		{shop, "", `cluster.primaries=5 cluster.isolate=["app:1"]`, "downtime"},
-		{shop, "cluster.kind=sentinel cluster.primaries=1", "cluster.kind=cluster cluster.primaries=3", "resharding clients"},
-		{selfHosted, "cluster.kind=sentinel cluster.primaries=1", "cluster.kind=cluster cluster.primaries=3", "downtime clients"},
+		{shop, sentinel, "cluster.kind=cluster cluster.primaries=3", "resharding clients"},
+		{selfHosted, sentinel, "cluster.kind=cluster cluster.primaries=3", "downtime clients"},
 		{selfHosted, "", `cluster.primaries=5 cluster.isolate=["app:1"]`, "resharding"},
-		{selfHosted, "", "cluster.kind=sentinel cluster.primaries=1", "downtime clients"},
+		{selfHosted, "", sentinel, "downtime clients"},
 		{selfHosted, "", "cluster.machines=3", "relocation"},
 		{selfHosted, "", "node.maxmemory=200MB", ""},
 		{selfHosted, "cluster.version=valkey-8.0", "node.io_threads=2", "restart"},
