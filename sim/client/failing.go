@@ -23,11 +23,15 @@ func (c *Client) suspectsNode(k call, err wire.Status) bool {
 		c.router.mayUseReplica(new(k.operation()))
 }
 
-func (c *Client) markAsFailing(now sim.Time, process uint16, node sim.ActorID) {
-	if c.failing[node] == nil {
-		c.failing[node] = make([]sim.Time, c.cfg.Processes)
+// noteFailedAttempt marks the node of p as failing if a retry has failed there, even the last.
+func (c *Client) noteFailedAttempt(now sim.Time, k call, p *part, err wire.Status) {
+	if p.retries == 0 || !c.suspectsNode(k, err) || !c.retries.mayRetry(&k.op, new(part), err) {
+		return
 	}
-	c.failing[node][process] = now.Add(c.cfg.FailingTimeout)
+	if c.failing[p.node] == nil {
+		c.failing[p.node] = make([]sim.Time, c.cfg.Processes)
+	}
+	c.failing[p.node][k.op.process] = now.Add(c.cfg.FailingTimeout)
 }
 
 // avoidFailing reroutes a read from a failing node to another that its policy allows, or else to the primary.

@@ -147,6 +147,7 @@ func (c *Client) noteError(now sim.Time, m *wire.Message, retries uint16) (recon
 func (c *Client) handleError(now sim.Time, k call, ref sim.Ref, m *wire.Message) {
 	p := &k.parts()[m.Part]
 	reconnects := c.noteError(now, m, p.retries)
+	c.noteFailedAttempt(now, k, p, m.Status)
 	// The timeout of a command in flight goes to retryInFlight instead, so this one is that of a new connection.
 	isFinal := m.Status == wire.Timeout && c.cfg.RetryReplyTimeoutsOnly
 	switch {
@@ -196,7 +197,12 @@ func (c *Client) retryInFlight(now sim.Time, k call) bool {
 		return false
 	}
 	for i := range k.parts() {
-		if p := &k.parts()[i]; p.inFlight && !c.retries.mayRetry(&k.op, p, wire.Timeout) {
+		p := &k.parts()[i]
+		if !p.inFlight {
+			continue
+		}
+		c.noteFailedAttempt(now, k, p, wire.Timeout)
+		if !c.retries.mayRetry(&k.op, p, wire.Timeout) {
 			return false
 		}
 	}
@@ -215,9 +221,6 @@ func (c *Client) retryInFlight(now sim.Time, k call) bool {
 func (c *Client) scheduleRetry(now sim.Time, k call, index uint16, err wire.Status, ref sim.Ref, m *wire.Message) {
 	p := k.suspend(index, ref, m)
 	m.Status = err // for resend
-	if p.retries > 0 && c.suspectsNode(k, err) {
-		c.markAsFailing(now, k.op.process, p.node)
-	}
 	p.retries++
 	for n := range k.gen().recorder.Tallies.At(now) {
 		n.Retries++
