@@ -130,7 +130,8 @@ func (v *review) cause(c *result.Cell) string {
 func (v *review) explainFailure(c *result.Check) string {
 	if t := c.Miss(); t != nil && t.Verdict == result.Inconclusive && !t.IsExceededBy(float64(t.Value)) {
 		return fmt.Sprintf("If %s fails, %s is %s at a reduced load, which does not show that it stays within %s.",
-			c.Failure.Name(), cmp.Or(t.Label, t.Expr), formatValue(t, t.Value), formatValue(t, t.Limit))
+			c.Failure.Name(), cmp.Or(t.Label, t.Expr), formatValue(t, t.Value), formatValue(t, t.Limit)) +
+			ifSet(" %s", sentence(t.Reason))
 	}
 	what := describeRun(c)
 	if c.Kind != result.LightFailureRun {

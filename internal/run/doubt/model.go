@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 	"strconv"
+	"time"
 
 	"hotslot/internal/metric"
 	"hotslot/internal/scenario"
@@ -231,8 +232,10 @@ func shortDeadline(e *Evidence, _ *Limit) []Finding {
 	s, c, f := e.Settings, &e.Settings.Client, e.Outcome.Accounting.Fault
 	hasSlotMap := s.Cluster.NumSentinels() == 0 && s.Proxy.Pods == 0
 	needsReload := hasSlotMap && s.SilencesPrimary() && f != nil && f.Failovers > 0
-	isShort := 0 < c.Deadline && c.Deadline < enough*c.Timeout || 0 < c.MaxAttempts && c.MaxAttempts < enough
-	reloadsAnyway := 0 < c.RefreshInterval && c.RefreshInterval <= c.Deadline
+	// Fewer attempts shorten the real library's default deadline. With under three, it reloads after the last anyway.
+	attempts := min(c.Retries+1, cmp.Or(c.MaxAttempts, enough))
+	isShort := 0 < c.Deadline && c.Deadline < enough*c.Timeout || 3 <= attempts && attempts < enough
+	reloadsAnyway := 0 < c.RefreshInterval && c.RefreshInterval <= 10*time.Second
 	return findIf(needsReload && isShort && !reloadsAnyway && s.LibraryShows("reloads-within-deadline"),
 		Finding{Subject: settingRef(s.LibraryName()), Detail: fmt.Sprint(enough)})
 }

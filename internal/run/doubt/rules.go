@@ -258,11 +258,11 @@ var rules = []Rule{
 	{
 		Kind: "short-deadline", Root: result.ModelRoot, Effect: result.Voids, Title: "a short deadline for retries",
 		When: "A silent primary fails over, and a command of Jedis has room for fewer timeouts than the default " +
-			"five. No periodic refresh comes within the deadline.",
+			"five. No periodic refresh comes within 10 s.",
 		message: "the real {subjects} may never find the new primary: it reloads the slot map only when one " +
 			"command fails twice before its deadline",
 		remedy: "allow {details} attempts and a client.deadline of {details} timeouts, " +
-			"or set client.refresh_interval to at most the deadline",
+			"or set client.refresh_interval to at most 10s",
 		Limits: outages, reads: eachRun, detect: shortDeadline,
 	},
 	{
