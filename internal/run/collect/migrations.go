@@ -112,12 +112,17 @@ func (r *Run) migrations() (all []result.Migration) {
 }
 
 // afterMigrations returns the busiest CPU and the P99 latency in the settled period. Both are 0 unless the run has
-// migrations, and covers them and that period.
+// migrations, and covers them and that period. They are also 0 if the load changes, as the period may be off-peak.
 func (r *Run) afterMigrations() (cpu, p99 float64) {
 	all := r.cl.Operator.Migrations()
 	isPartial := func(g *operator.Migration) bool { return !succeeded(g) || g.Projected > 0 }
 	if len(all) == 0 || slices.ContainsFunc(all, isPartial) {
 		return 0, 0
+	}
+	for _, w := range r.clients.workloads {
+		if len(w.Spec.Steps) > 0 || w.Spec.Ramp != nil {
+			return 0, 0
+		}
 	}
 	settled := r.cpu().lastingPeriod(r.cl.Span.Window(), r.cl.Span.To)
 	if settled == nil {
