@@ -49,7 +49,9 @@ func furtherLines(s *result.Strategy) []doc.Line {
 				d.Area == result.Topology && d.Severity >= result.Minor && named
 		}
 		f := s.Accounting.Fault
-		return isAbout(f.Trigger) ||
+		after := d.Period.FromS - f.Trigger.AtS
+		beginsInOutage := d.Period.Ongoing && 0 <= after && after <= f.RecoveryS
+		return beginsInOutage || isAbout(f.Trigger) ||
 			slices.ContainsFunc(f.Outages, func(o result.Outage) bool { return isAbout(o.Trigger) })
 	}
 	if f := s.Accounting.Fault; f != nil &&

@@ -458,10 +458,15 @@ func detectNodeDown(p *pass) {
 		}
 	}
 	replaced := len(failovers) > 0
-	// If operations fail although every slot stays served, the node that is down is a replica that gets reads.
-	onReplica := len(o.nodes) > 0 && o.Unavailable == 0 && readFrom != "" && !replaced
+	// If operations fail although every slot stays served, the node that is down is a replica that gets reads. If they
+	// only wait, its role has to tell.
+	mayBePrimary := func(r result.Ref) bool { return r.Kind != result.NodeRef || p.isPrimaryAt(r.ID, p.cl.Span.To) }
+	areReplicas := len(o.targets) > 0 && !slices.ContainsFunc(o.targets, mayBePrimary)
+	onReplica := (len(o.nodes) > 0 || areReplicas) && o.Unavailable == 0 && readFrom != "" && !replaced
 	var course phrase
 	switch isBack := !slices.ContainsFunc(union(o.nodes, o.targets), p.isDown); {
+	case onReplica && !o.any():
+		course = say("reads there are delayed")
 	case onReplica:
 		course = say("clients keep sending reads there")
 	case len(failovers) == 1:
