@@ -72,6 +72,7 @@ slo = ["hit_rate > 95%", "throughput > 100/s"]
 	})
 	t.Run("review", func(t *testing.T) {
 		got := call("review", file, "--max-operations", "3M", "--format", "markdown").out
-		contains(t, "review", got, "% ✗ | 100% | 95% |") // the row of the hit ratio
+		contains(t, "review", got, "% ✗ | 95% |") // today's hit ratio
+		contains(t, "review", got, "| 100% |")    // that of the option
 	})
 }

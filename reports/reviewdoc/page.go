@@ -264,7 +264,7 @@ func (v *review) notes(p *result.Plan) []string {
 			s.HasMissedOnce,
 			fmt.Sprintf("One of %d runs of a failure missed a limit or came close.", result.FailureSeeds),
 		)
-		if c := s.ReshardingRun(); c != nil && c.SLO.Verdict == result.Fail {
+		if c := s.ReshardingRun(); c != nil && slices.ContainsFunc(c.SLO.With(result.Fail), v.isMetToday) {
 			add(true, "While the slots move, "+describeRun(c)+".")
 		}
 		if t := s.Transition; t != nil && t.Resharding != nil && p.Verdict != result.Fail {
@@ -273,6 +273,11 @@ func (v *review) notes(p *result.Plan) []string {
 		}
 	}
 	return all
+}
+
+// isMetToday reports whether today's cluster does not miss the limit t anyway.
+func (v *review) isMetToday(t result.Threshold) bool {
+	return !slices.ContainsFunc(v.Today.Checks[0].SLO.With(result.Fail), objective{t}.is)
 }
 
 // remarks returns the notes on the options, each once, and an item for each strategy that is left out.

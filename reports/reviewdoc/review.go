@@ -93,7 +93,8 @@ func (v *review) question() string {
 			v.atPeak()+".")
 	}
 	const noticeable = 0.9
-	if cpu := peak.Use[result.CPUResource]; cpu > 0 && cpu < noticeable*peak.Load*today.Use[result.CPUResource] {
+	served := peak.Checks[0].Throughput / max(1, today.Checks[0].Throughput)
+	if cpu := peak.Use[result.CPUResource]; cpu > 0 && cpu < noticeable*served*today.Use[result.CPUResource] {
 		all = append(all, "CPU rises more slowly than the load, as a busier node serves more requests at a time.")
 	}
 	if v.Headroom > 0 {
