@@ -157,11 +157,11 @@ func (t Trial) Excerpt() Trial {
 // reports false if t has not passed or has no such doubts. An excerpt, such as a failure test, never tests them.
 func (t Trial) TestingDoubts(outcome *result.SLO) (Trial, bool) {
 	t.Settling = experiment.TestDoubts
-	return t, outcome.IsMet() && outcome.Testable(result.TimeRoot, result.ChanceRoot) != nil && !t.isExcerpt()
+	return t, outcome.IsMet() && outcome.Testable(result.TimeRoot, result.ChanceRoot) != nil && !t.IsExcerpt()
 }
 
-// isExcerpt reports whether t is judged like [Trial.Excerpt]. Short runs and runs through a failure always are.
-func (t *Trial) isExcerpt() bool {
+// IsExcerpt reports whether t is judged like [Trial.Excerpt]. Short runs and runs through a failure always are.
+func (t *Trial) IsExcerpt() bool {
 	return t.variant.IsExcerpt || t.kind == result.ShortRun || t.lost != ""
 }
 
@@ -210,7 +210,7 @@ func (t *Trial) load() (*scenario.Scenario, error) {
 	}
 	v := t.variant
 	v.Name, v.Patch, v.WithoutSLO = t.name(), t.changes(), true
-	v.IsExcerpt = t.isExcerpt()
+	v.IsExcerpt = t.IsExcerpt()
 	v.PrefersAllKeys = scenario.NeedsAllKeys(t.Limits)
 	s, err := t.base.Apply(v)
 	if err != nil {
@@ -319,7 +319,7 @@ func (t *Trial) Check(s *result.Strategy) *result.Check {
 
 // expectation returns what follows for the SLO of the scenario from the verdict on the limits of t.
 func (t *Trial) expectation(judged *result.SLO) result.Expectation {
-	if t.isExcerpt() || t.hasOtherSeeds() { // Its limits cover other times or seeds.
+	if t.IsExcerpt() || t.hasOtherSeeds() { // Its limits cover other times or seeds.
 		return result.ExpectAny
 	}
 	expect := result.ExpectPass

@@ -145,7 +145,10 @@ func (s *Searcher) Check(ctx context.Context, q Query) (result.Checks, error) {
 	}
 	complete := normal // has all of the load
 	if schedule, ok := written.ThroughSchedule(); ok && q.AtPeak {
-		complete, trials = schedule, append(trials, withHeadroom(schedule, q.Headroom))
+		trials = append(trials, withHeadroom(schedule, q.Headroom))
+		if !schedule.IsExcerpt() { // Otherwise the jobs are at the peak.
+			complete = schedule
+		}
 	}
 	if t.Settings().Node.Forks() && !t.HasEvents() { // A run is too short to reach a save rule by itself.
 		trials = append(trials, normal.DuringSnapshots())

@@ -757,6 +757,8 @@ var fileCases = []reviewCase{
 		if offered := r.Today.Checks[0].Offered; offered < 850 {
 			t.Errorf("the peak has %.0f ops/s, want 700 and most of the export's 300", offered)
 		}
+		margin := r.Plans[0].Peak().Cell.Checks.Find(result.MarginRun)
+		want(t, "the margin is on the peak", margin.Run.Set.Touches("hold_peak"), true)
 	}},
 	// The hot key needs 120 MB/s of 117 in the sale, and one node serves it while a zone is down.
 	{
