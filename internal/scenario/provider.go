@@ -109,7 +109,7 @@ func (s *Scenario) fixedSettingNotes(strategy *Strategy) (notes []string) {
 	return notes
 }
 
-// IsServerHardware reports whether a change of the setting at path takes other machines or pods for the servers.
+// IsServerHardware reports whether changing the setting at path requires new machines or pods for the servers.
 func IsServerHardware(path patch.Path) bool {
 	isOnServers := slices.ContainsFunc(serverSettings, func(p patch.Path) bool { return p.Contains(path) })
 	return isOnServers && Takes(path) == result.TakesHardware && Tag(path, "directive") == ""

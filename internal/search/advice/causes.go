@@ -34,7 +34,7 @@ func (a *advisor) findCauses() error {
 	hasSetting := func() bool {
 		return slices.ContainsFunc(all, func(e *removal) bool { return e.isSufficient() && e.Settings != nil })
 	}
-	// Being unable to fail over explains nothing, even if the failover is false or never completes.
+	// A change that disables failover avoids the harm of one, but does not identify its cause.
 	hasFault := a.original.Result.Accounting.Fault != nil || failsOver(a.original.Result)
 	for _, step := range []struct {
 		matches    func(variation) bool

@@ -138,7 +138,7 @@ func (r *reviewer) addSpread(ctx context.Context) error {
 	return nil
 }
 
-// spreads reports whether p takes load from a hot key or hash tag off its shard.
+// spreads reports whether p moves the load of a hot key or hash tag to other shards or to the clients.
 func spreads(p advice.Proposal) bool {
 	staysOnShard := func(c patch.Change) bool { return c.Path.Base() == "read_from" }
 	return p.IsForHotKeys() && !p.Settings.Touches("cluster") && !slices.ContainsFunc(p.Settings, staysOnShard)

@@ -36,7 +36,7 @@ func (r *reviewer) fixOf(d design) patch.Patch {
 
 func (a *approach) isCluster() bool { return a.settings.Cluster.Kind == scenario.KindCluster }
 
-// findFix searches for the settings of the clients with which d survives the given failure. It first aims at a recovery
+// findFix searches for client settings that let d survive the given failure. It first aims at a recovery
 // in time, and from there at one that is no close call for any later design.
 func (r *reviewer) findFix(ctx context.Context, d duty, worst *result.Check) (err error) {
 	const spread = 0.1 // of the limit, by which recoveries differ between designs and by chance
@@ -133,7 +133,7 @@ func isOnClients(p advice.Proposal) bool {
 	})
 }
 
-// caveatsOf returns the caveats of the changes of which set has some part.
+// caveatsOf returns the caveats of each change that shares a setting with set.
 func caveatsOf(changes []change, set patch.Patch) (all result.Caveats) {
 	for _, c := range changes {
 		if slices.ContainsFunc(set, func(kept patch.Change) bool { return c.Set.Touches(kept.Path) }) {

@@ -201,7 +201,7 @@ func (r *reviewer) distinctOptions() (all []*option) {
 	return all
 }
 
-// describePlans converts the distinct options, and lists the strategies that none of them stands for.
+// describePlans adds the given options to the report, and lists the strategies that were left out.
 func (d describer) describePlans(shown []*option) {
 	out, cheapest := d.out, d.cheapest()
 	hasCeiling := slices.ContainsFunc(shown, func(c *option) bool { return d.isNear(d.ceilingOf(c.peak().design)) })

@@ -342,7 +342,7 @@ var smallCases = []reviewCase{
 	},
 	// With equal ranges, the tenant's shard has 600 ops/s and a share of 1,800, and needs 18 shards.
 	{name: "large tenant", options: Options{Load: 4}, text: tenant, plan: "5+1 by load"},
-	// The tenant's 150 ops/s pass 700 in month 14, on any number of shards.
+	// The tenant's 150 ops/s grow past one node's limit of 700 in month 14, however many shards there are.
 	{name: "ceiling after the review", options: Options{Growth: 0.12}, plan: "3+1, 5+1 remove-hash-tag from 8",
 		text: tenant + `
 strategy = { today = {}, own.cluster = { primaries = 3, isolate = ["{acme}"] }, own.client.processes = 12 }`,

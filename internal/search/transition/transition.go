@@ -25,7 +25,7 @@ type Request struct {
 	Today, Target scenario.Variant
 	// Given holds the settings that are no part of the transition, such as the amount of data.
 	Given patch.Patch
-	// Run is a run in normal operation at that time, which shows how busy and how full the nodes are.
+	// Run gives the throughput, CPU and memory in normal operation at the time of the transition.
 	Run *result.Check
 	// WithoutSample leaves out the runs that move slots.
 	WithoutSample bool

@@ -57,7 +57,7 @@ func settings(t *testing.T, all ...string) (p patch.Patch) {
 	return p
 }
 
-// request asks for the way from the baseline to a target.
+// request returns a Request for the transition from the baseline to the target settings.
 func request(t *testing.T, s *scenario.Scenario, target ...string) Request {
 	today, err := lab.NewTrial(s, scenario.Variant{})
 	if err != nil {
